@@ -66,6 +66,7 @@ public record ImportResult(List<String> columns, List<String> rows, String outpu
         .addMixin("types", types)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .parseArgs(options);
+    readOptions.layout.targetColumns = table.stream().map(Column::name).toList();
     StringWriter output = new StringWriter();
     ConsolePrompter dialogue =
         new ConsolePrompter(

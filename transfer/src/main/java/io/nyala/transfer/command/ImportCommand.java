@@ -182,6 +182,7 @@ final class ImportCommand implements Callable<Integer> {
       TargetLimits limits,
       @Nullable Path converted)
       throws IOException {
+    readOptions.layout.targetColumns = existing.stream().map(Column::name).toList();
     paths.forEach(path -> files.add(path, console));
     ImportPlan plan = new ImportPlan(files, existing, choices);
     noteColumnsMissingFromFiles(existing, plan.columns());

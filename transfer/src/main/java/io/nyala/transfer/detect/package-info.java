@@ -1,8 +1,7 @@
 /**
- * Decides what the rows and cells of a file mean: which row is the header, which rows are totals or
- * notes, and which type and notation each column has. A decision that drops or reinterprets data is
- * either certain and reported in a note, or left to the user. Read {@link
- * io.nyala.transfer.detect.GridTable} and {@link io.nyala.transfer.detect.TableProfile} first.
+ * Decides what the cells of a file mean: which type and notation each column has. A decision that
+ * reinterprets data is either certain and reported in a note, or left to the user. Which rows are
+ * data is decided in {@code layout}. Read {@link io.nyala.transfer.detect.TableProfile} first.
  */
 @NullMarked
 package io.nyala.transfer.detect;

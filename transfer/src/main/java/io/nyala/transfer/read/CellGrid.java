@@ -1,6 +1,7 @@
 package io.nyala.transfer.read;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -8,6 +9,9 @@ import java.util.function.Predicate;
  * totals. The rows can be read several times.
  */
 public interface CellGrid {
+  /** Merged cells of a sheet. Lines count from 1, and columns from 0. */
+  record MergedRange(long firstLine, long lastLine, int firstColumn, int lastColumn) {}
+
   /** Passes the rows that are not empty to the visitor, until the visitor returns false. */
   void read(Predicate<RawRow> visitor) throws IOException;
 
@@ -20,5 +24,10 @@ public interface CellGrid {
   /** Returns the separator of a CSV file; 0 for other files. */
   default char separator() {
     return 0;
+  }
+
+  /** Returns the merged cells of a sheet. Costs a pass unless the sheet was read to its end. */
+  default List<MergedRange> mergedRanges() throws IOException {
+    return List.of();
   }
 }

@@ -108,6 +108,8 @@ public final class ReadOptions {
               + " column names.")
   public @Nullable Long headerLine;
 
+  @CommandLine.Mixin public LayoutOptions layout = new LayoutOptions();
+
   @Option(
       names = "--skip-line",
       paramLabel = "<line>",

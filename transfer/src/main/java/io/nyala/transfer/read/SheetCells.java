@@ -1,26 +1,18 @@
 package io.nyala.transfer.read;
 
-import io.nyala.cli.client.ConsolePrompter;
-import io.nyala.cli.client.Printable;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.ValueText;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.apache.poi.ss.usermodel.DateUtil;
+import org.apache.poi.ss.util.CellRangeAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Converts cell values and chooses the sheet to import, for both the xlsx and the xls reader. */
+/** Converts cell values, for both the xlsx and the xls reader. */
 final class SheetCells {
   private static final long MILLIS_PER_DAY = 86_400_000;
 
@@ -111,74 +103,11 @@ final class SheetCells {
     return name.equals("#N/A") ? Cell.NULL : Cell.withoutTypeHint(name);
   }
 
-  /**
-   * Returns the sheet that the user named with {@code --sheet}. Without that option, returns the
-   * only sheet with content, or else the only visible sheet that looks like a table. In other cases
-   * the user is asked.
-   *
-   * @param sheets all sheets by name
-   */
-  static CellGrid chooseSheet(
-      Map<String, CellGrid> sheets,
-      Set<String> hidden,
-      @Nullable String given,
-      ConsolePrompter console)
-      throws IOException {
-    if (given != null) {
-      for (Map.Entry<String, CellGrid> sheet : sheets.entrySet()) {
-        if (sheet.getKey().equalsIgnoreCase(given)) {
-          return sheet.getValue();
-        }
-      }
-      throw console.error(
-          "There is no sheet "
-              + Printable.quoted(given)
-              + ". The sheets are "
-              + formatNames(sheets.keySet()));
-    }
-    List<String> filled = new ArrayList<>();
-    List<String> tables = new ArrayList<>();
-    for (Map.Entry<String, CellGrid> sheet : sheets.entrySet()) {
-      List<RawRow> rows = new ArrayList<>();
-      sheet.getValue().read(row -> rows.add(row) && rows.size() < 50);
-      if (!rows.isEmpty()) {
-        filled.add(sheet.getKey());
-        boolean isTable =
-            rows.size() >= 10 || rows.stream().filter(row -> row.filledCellCount() > 1).count() > 1;
-        if (isTable && !hidden.contains(sheet.getKey())) {
-          tables.add(sheet.getKey());
-        }
-      }
-    }
-    if (filled.isEmpty()) {
-      throw console.error("All sheets of the workbook are empty");
-    }
-    if (filled.size() > 1 && tables.size() != 1) {
-      return console.ask(
-          "The workbook has several sheets",
-          filled.stream()
-              .map(
-                  name ->
-                      new ConsolePrompter.Choice<>(
-                          "import this sheet",
-                          "--sheet " + Printable.quoted(name),
-                          sheets.get(name)))
-              .toList());
-    }
-    String chosen = filled.size() == 1 ? filled.get(0) : tables.get(0);
-    filled.remove(chosen);
-    if (!filled.isEmpty()) {
-      console.note(
-          "The sheet "
-              + Printable.quoted(chosen)
-              + " is read, and not "
-              + formatNames(filled)
-              + ". Use --sheet to change that");
-    }
-    return sheets.get(chosen);
-  }
-
-  private static String formatNames(Collection<String> names) {
-    return names.stream().map(Printable::quoted).collect(Collectors.joining(", "));
+  static CellGrid.MergedRange mergedRange(CellRangeAddress range) {
+    return new CellGrid.MergedRange(
+        range.getFirstRow() + 1L,
+        range.getLastRow() + 1L,
+        range.getFirstColumn(),
+        range.getLastColumn());
   }
 }

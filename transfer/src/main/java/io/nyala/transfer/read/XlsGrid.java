@@ -56,7 +56,7 @@ public final class XlsGrid implements CellGrid {
       throw file.fileConsole()
           .error("The workbook is protected by a password. Save it without a password");
     }
-    return SheetCells.chooseSheet(sheets, hidden, options.sheet, file.fileConsole());
+    return SheetChooser.choose(sheets, hidden, options, file.fileConsole());
   }
 
   /** Other documents of Microsoft Office, and encrypted xlsx files, have the container of xls. */
@@ -76,6 +76,11 @@ public final class XlsGrid implements CellGrid {
   @Override
   public boolean hasFixedFieldCount() {
     return false;
+  }
+
+  @Override
+  public List<MergedRange> mergedRanges() {
+    return sheet.getMergedRegions().stream().map(SheetCells::mergedRange).toList();
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 import org.apache.poi.openxml4j.exceptions.InvalidFormatException;
+import org.apache.poi.ss.util.CellRangeAddress;
 import org.apache.poi.ss.util.CellReference;
 import org.apache.poi.xssf.eventusermodel.XSSFReader;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,12 @@ final class XlsxGrid implements CellGrid {
   private final ConsolePrompter console;
   private long currentRowNumber;
   private long lastNonEmptyRowNumber;
+
+  /** The merged cells that a pass has found. The file lists them after the rows. */
+  private List<MergedRange> mergedRanges = new ArrayList<>();
+
+  private boolean wasStopped;
+  private boolean knowsMergedRanges;
 
   XlsxGrid(
       XlsxWorkbook workbook,
@@ -50,16 +57,28 @@ final class XlsxGrid implements CellGrid {
     try {
       XlsxWorkbook.visitElements(
           reader.getSheet(sheetRelationshipId), xml -> pass.visitElement(xml, visitor));
+      if (!pass.wasStopped) {
+        mergedRanges = pass.mergedRanges;
+        knowsMergedRanges = true;
+      }
     } catch (InvalidFormatException e) {
       throw new IOException(e.getMessage(), e);
     }
   }
 
+  @Override
+  public List<MergedRange> mergedRanges() throws IOException {
+    if (!knowsMergedRanges) {
+      read(row -> true);
+    }
+    return mergedRanges;
+  }
+
   private boolean visitElement(XMLStreamReader xml, Predicate<RawRow> visitor)
       throws XMLStreamException {
-    if (xml.getLocalName().equals("mergeCell") && spansRows(XlsxWorkbook.attribute(xml, "ref"))) {
-      console.note(
-          "The sheet has merged cells that span rows. Only the first of these rows gets the value");
+    if (xml.getLocalName().equals("mergeCell")) {
+      mergedRanges.add(
+          SheetCells.mergedRange(CellRangeAddress.valueOf(XlsxWorkbook.attribute(xml, "ref"))));
     }
     if (!xml.getLocalName().equals("row")) {
       return true;
@@ -73,11 +92,8 @@ final class XlsxGrid implements CellGrid {
       return true;
     }
     lastNonEmptyRowNumber = currentRowNumber;
-    return visitor.test(row);
-  }
-
-  private static boolean spansRows(String range) {
-    return !range.matches("[A-Z]+(\\d+)(:[A-Z]+\\1)?");
+    wasStopped = !visitor.test(row);
+    return !wasStopped;
   }
 
   private List<@Nullable Cell> readCells(XMLStreamReader xml) throws XMLStreamException {

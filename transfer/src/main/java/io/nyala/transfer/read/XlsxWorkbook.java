@@ -101,7 +101,7 @@ public final class XlsxWorkbook implements Closeable {
         zipPackage.getPartsByContentType(XSSFRelation.STYLES.getContentType())) {
       readStyles(part.getInputStream());
     }
-    return SheetCells.chooseSheet(sheets, hidden, options.sheet, console);
+    return SheetChooser.choose(sheets, hidden, options, console);
   }
 
   private void readStyles(InputStream part) throws IOException {

@@ -113,9 +113,11 @@ class CsvLayoutTest {
   }
 
   @Test
-  void asksWhetherAFirstRowOfNumbersIsTheHeader() throws IOException {
-    assertRefused(DATA, "line 1", "looks like data", "--header-line 0");
-    ImportResult result = ImportResult.of(List.of(file(DATA)), List.of(), "9\n2\n");
+  void asksAboutAFirstRowOfNumbersOnlyIfItMayBeTheHeader() throws IOException {
+    assertRefused("1,2,3\n4,7,6\n", "line 1", "looks like data", "--header-line 0");
+    assertThat(ImportResult.of(List.of(file("1,2,3\n4,7,6\n")), List.of(), "9\n2\n").rows())
+        .containsExactly("4|7|6");
+    ImportResult result = ImportResult.of(file(DATA));
     assertThat(result.columns())
         .containsExactly("column_1 bigint", "column_2 string", "column_3 decimal(18,2)");
     assertThat(result.rows()).isEqualTo(ROWS);

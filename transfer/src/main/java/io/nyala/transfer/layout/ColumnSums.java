@@ -1,0 +1,235 @@
+package io.nyala.transfer.layout;
+
+import io.nyala.transfer.plain.PlainCell;
+import io.nyala.transfer.read.RawRow;
+import io.nyala.transfer.value.Cell;
+import io.nyala.transfer.value.DecimalMark;
+import io.nyala.transfer.value.WrittenNumber;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sums the columns of some rows, and weighs the evidence that another row is their total. The
+ * decimal mark is not known yet, so each column is summed once with each mark.
+ *
+ * <p>Evidence is measured in bits: each bit roughly halves the chance that ordinary data equals the
+ * sum. A match of 1 + 2 = 3 has one bit, a match of many amounts to the cent has twenty.
+ */
+final class ColumnSums {
+  private static final DecimalMark[] MARKS = DecimalMark.values();
+
+  /** The numbers of one row, at {@code column * 2 + mark}; NaN where a cell has none. */
+  static final class Numbers {
+    final double[] values;
+
+    /** The value of the last written digit of each number, such as 0.01. */
+    final double[] units;
+
+    Numbers(RawRow row, int[] columns) {
+      values = new double[columns.length * MARKS.length];
+      units = new double[values.length];
+      PlainCell plain = new PlainCell();
+      for (int i = 0; i < values.length; i += MARKS.length) {
+        int column = columns[i / MARKS.length];
+        if (!row.findPlainCell(column, plain) || !parsePlain(plain, i)) {
+          parse(row.cell(column), i);
+        }
+      }
+    }
+
+    private void parse(@Nullable Cell cell, int first) {
+      for (int mark = 0; mark < MARKS.length; mark++) {
+        WrittenNumber number = cell == null ? null : WrittenNumber.parse(cell, MARKS[mark]);
+        values[first + mark] = number == null ? Double.NaN : number.value().doubleValue();
+        units[first + mark] =
+            number == null ? 0 : Math.pow(10, -Math.max(0, number.value().scale()));
+      }
+    }
+
+    /** Parses digits with a sign and a point, if the point cannot separate thousands. */
+    private boolean parsePlain(PlainCell cell, int first) {
+      if (cell.kind == null
+          || cell.length() == 0
+          || cell.length() > WrittenNumber.DIGITS_OF_DOUBLE) {
+        return false;
+      }
+      int start = cell.data[cell.start] == '-' ? cell.start + 1 : cell.start;
+      long digits = 0;
+      long divisor = 0;
+      for (int i = start; i < cell.end; i++) {
+        byte b = cell.data[i];
+        if (b >= '0' && b <= '9') {
+          digits = digits * 10 + b - '0';
+          divisor *= 10;
+        } else if (b == '.' && divisor == 0) {
+          divisor = 1;
+        } else {
+          return false;
+        }
+      }
+      if (start == cell.end || divisor == 1 || divisor == 1000) {
+        return false;
+      }
+      for (int mark = 0; mark < MARKS.length; mark++) {
+        units[first + mark] = 1.0 / Math.max(1, divisor);
+        values[first + mark] =
+            divisor > 0 && MARKS[mark] != DecimalMark.POINT
+                ? Double.NaN
+                : (start > cell.start ? -digits : digits) / (double) Math.max(1, divisor);
+      }
+      return true;
+    }
+
+    boolean isEmpty() {
+      return Arrays.stream(values).allMatch(Double::isNaN);
+    }
+  }
+
+  private final double[] sums;
+  private final double[] absoluteSums;
+  private final double[] largest;
+  private final double[] finestUnits;
+  private final double[] previous;
+  private final double[] beforePrevious;
+
+  /** The number of addends other than zero. */
+  private final long[] counts;
+
+  ColumnSums(int columnCount) {
+    int size = columnCount * MARKS.length;
+    sums = new double[size];
+    absoluteSums = new double[size];
+    largest = new double[size];
+    finestUnits = new double[size];
+    previous = new double[size];
+    beforePrevious = new double[size];
+    counts = new long[size];
+    Arrays.fill(finestUnits, 1);
+  }
+
+  void add(Numbers row) {
+    for (int i = 0; i < sums.length; i++) {
+      double value = row.values[i];
+      if (value != 0 && !Double.isNaN(value)) {
+        sums[i] += value;
+        absoluteSums[i] += Math.abs(value);
+        largest[i] = Math.max(largest[i], Math.abs(value));
+        finestUnits[i] = Math.min(finestUnits[i], row.units[i]);
+        beforePrevious[i] = previous[i];
+        previous[i] = value;
+        counts[i]++;
+      }
+    }
+  }
+
+  /** Takes out a row that has turned out to be a subtotal. */
+  void remove(Numbers row) {
+    for (int i = 0; i < sums.length; i++) {
+      double value = row.values[i];
+      if (value != 0 && !Double.isNaN(value)) {
+        sums[i] -= value;
+        absoluteSums[i] -= Math.abs(value);
+        counts[i]--;
+      }
+    }
+  }
+
+  /** Returns whether a number of the row is larger than the sum of its column so far. */
+  boolean isExceededBy(Numbers row) {
+    return anyColumn(row, absoluteSums);
+  }
+
+  /** Returns whether a number of the row is larger than every addend of its column. */
+  boolean isToppedBy(Numbers row) {
+    return anyColumn(row, largest);
+  }
+
+  private boolean anyColumn(Numbers row, double[] limits) {
+    for (int i = 0; i < sums.length; i++) {
+      if (counts[i] > 0 && Math.abs(row.values[i]) > limits[i]) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns the largest number of addends of a column whose sum is in the row; 0 if there is none.
+   */
+  long matchedAddends(Numbers row) {
+    long addends = 0;
+    for (int i = 0; i < sums.length; i++) {
+      addends = matchWidth(row, i) > 0 ? Math.max(addends, counts[i]) : addends;
+    }
+    return addends;
+  }
+
+  /** Returns the evidence in bits that the row holds the sums. */
+  double evidence(Numbers row) {
+    double bits = 0;
+    int filled = 0;
+    int matched = 0;
+    for (int i = 0; i < sums.length; i += MARKS.length) {
+      double best = Math.max(evidence(row, i), evidence(row, i + 1));
+      bits += best;
+      matched += best > 0 ? 1 : 0;
+      filled += Double.isNaN(row.values[i]) && Double.isNaN(row.values[i + 1]) ? 0 : 1;
+    }
+    // The more columns there are, the likelier it is that one of them matches by chance.
+    return matched == 0 ? 0 : bits + 2 * (matched - 1) - 2 * log2(filled / (double) matched);
+  }
+
+  private double evidence(Numbers row, int i) {
+    double width = matchWidth(row, i);
+    double value = row.values[i];
+    boolean continuesPattern =
+        Math.abs(value) == largest[i]
+            || value == previous[i]
+            || (counts[i] == 2 && Math.abs(value + beforePrevious[i] - 2 * previous[i]) < width)
+            || (value == 2 * previous[i] && previous[i] == 2 * beforePrevious[i]);
+    if (width == 0 || counts[i] < 2 || continuesPattern) {
+      return 0;
+    }
+    if (Math.abs(sums[i]) < absoluteSums[i] * (1 - 1e-9) && Math.abs(value) < largest[i]) {
+      // Gains and losses cancel, so the sum is as large as an ordinary value.
+      return Math.max(0, log2(1 + Math.abs(value) / width) - 4);
+    }
+    if (counts[i] == 2) {
+      // Two round numbers often add up to a third by chance.
+      while (isMultiple(previous[i], width * 10) && isMultiple(beforePrevious[i], width * 10)) {
+        width *= 10;
+      }
+      return log2(1 + (absoluteSums[i] - largest[i]) / width) - 1;
+    }
+    double digits = log2(1 + (absoluteSums[i] - largest[i]) / width);
+    return digits + Math.min(digits, 3 * (Math.abs(sums[i]) / largest[i] - 1));
+  }
+
+  private static boolean isMultiple(double value, double step) {
+    return Math.abs(value) >= step && Math.abs(value / step - Math.rint(value / step)) < 1e-9;
+  }
+
+  /**
+   * Returns the width of the range around the sum in which the row's number lies; 0 if the number
+   * is not the sum. Addends that were rounded may miss their total by a few units.
+   */
+  private double matchWidth(Numbers row, int i) {
+    double value = Math.abs(row.values[i]);
+    double difference = Math.abs(sums[i] - row.values[i]);
+    if (counts[i] == 0 || value == 0 || Double.isNaN(difference)) {
+      return 0;
+    }
+    double noise = absoluteSums[i] * 1e-11;
+    double unit = Math.min(row.units[i], finestUnits[i]);
+    if (difference <= unit / 2 + noise) {
+      return Math.max(unit, noise);
+    }
+    double rounding =
+        Math.max(row.units[i] / 2, finestUnits[i] * Math.ceil(Math.sqrt((double) counts[i])));
+    return difference <= rounding + noise && difference * 50 <= value ? 2 * rounding : 0;
+  }
+
+  private static double log2(double value) {
+    return Math.log(value) / Math.log(2);
+  }
+}

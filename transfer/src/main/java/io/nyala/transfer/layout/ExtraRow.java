@@ -1,0 +1,31 @@
+package io.nyala.transfer.layout;
+
+import io.nyala.transfer.read.RawRow;
+
+/**
+ * A row below the header that may not be data.
+ *
+ * @param description the line and the beginning of the row, for messages
+ * @param isCertain whether the row can be skipped without a question
+ */
+record ExtraRow(long line, String description, Role role, boolean isCertain) {
+  enum Role {
+    UNITS("units or more column names"),
+    /** A first row that has text where the other rows have values, but is complete like them. */
+    ODD_FIRST_ROW("units or more column names"),
+    REPEATED_HEADER("a repetition of the header"),
+    RULE("a dividing line"),
+    TOTAL("a total"),
+    NOTE("a note");
+
+    final String meaning;
+
+    Role(String meaning) {
+      this.meaning = meaning;
+    }
+  }
+
+  ExtraRow(RawRow row, Role role, boolean isCertain) {
+    this(row.line(), row.describe(), role, isCertain);
+  }
+}

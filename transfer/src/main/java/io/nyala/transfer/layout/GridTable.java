@@ -1,0 +1,395 @@
+package io.nyala.transfer.layout;
+
+import io.nyala.cli.client.CommandException;
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.ConsolePrompter.Choice;
+import io.nyala.cli.client.Printable;
+import io.nyala.transfer.layout.ExtraRowRules.NextTable;
+import io.nyala.transfer.read.CellGrid;
+import io.nyala.transfer.read.CellGrid.MergedRange;
+import io.nyala.transfer.read.CellTable;
+import io.nyala.transfer.read.RawRow;
+import io.nyala.transfer.read.ReadOptions;
+import io.nyala.transfer.value.Cell;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds and reads the data rows of a CSV file or a spreadsheet. The constructor decides which rows
+ * are data, so that each later pass only compares line numbers.
+ */
+public final class GridTable implements CellTable {
+  private static final int SAMPLE_ROWS = 150;
+  private static final int MAX_COMMENT_ROWS = 10_000;
+  private static final int MAX_NAMED_TITLES = 20;
+
+  private final CellGrid grid;
+  private final ReadOptions options;
+  private final ConsolePrompter console;
+  private TableBounds bounds;
+
+  /** The first rows within the bounds, without dividing lines. */
+  private List<RowShape> sample = List.of();
+
+  private List<RowShape> header = List.of();
+  private List<String> headings = List.of();
+
+  /** The lines below the header that are not data, in ascending order. */
+  private long[] extraLines = {};
+
+  /** Reads the file and decides which rows are data. May ask the user. */
+  public GridTable(CellGrid grid, ReadOptions options, ConsolePrompter console) throws IOException {
+    this.grid = grid;
+    this.options = options;
+    this.console = console;
+    this.bounds =
+        new TableBounds(options.layout.lines, options.headerLine, options.layout.headerRows);
+    boolean isSettled = false;
+    while (!isSettled) {
+      isSettled = findHeader() && findExtraRows();
+    }
+    this.headings = chooseHeadings();
+  }
+
+  /** Finds the rows of the header. Returns false if an answer has changed the lines to look at. */
+  private boolean findHeader() throws IOException {
+    sample = readSample();
+    Long line = bounds.headerLine();
+    int index = 0;
+    boolean mayExtend = false;
+    if (line != null) {
+      while (index < sample.size() && sample.get(index).line() != line) {
+        index++;
+      }
+      if (line != 0 && index == sample.size()) {
+        throw console.error("No row begins in line " + line + ". Correct --header-line");
+      }
+    } else if (!options.guessesNothing && bounds.headerRows() == null) {
+      TableBounds found =
+          new HeaderFinder(
+                  sample,
+                  bounds,
+                  options.layout.targetColumns.stream()
+                      .map(HeaderRows::lettersOf)
+                      .collect(Collectors.toSet()),
+                  console)
+              .find();
+      line = found.headerLine();
+      if (line == null || !found.lines().equals(bounds.lines())) {
+        bounds = found;
+        return false;
+      }
+      index = sample.stream().map(RowShape::line).toList().indexOf(line);
+      mayExtend = true;
+    } else if (!options.guessesNothing) {
+      while (index < sample.size() - 1
+          && sample.get(index).filled == 1
+          && sample.get(index).has(0)
+          && sample.get(sample.size() / 2).filled > 1) {
+        index++;
+      }
+    }
+    if (line != null && line == 0) {
+      header = List.of();
+    } else if (mayExtend) {
+      header = HeaderRows.around(sample, index);
+    } else {
+      int end = index + Objects.requireNonNullElse(bounds.headerRows(), 1);
+      if (end <= index || end > sample.size()) {
+        throw console.error("--header-rows must be from 1 to " + (sample.size() - index));
+      }
+      header = sample.subList(index, end);
+    }
+    return true;
+  }
+
+  private List<RowShape> readSample() throws IOException {
+    long firstLine =
+        Math.max(bounds.lines().first(), Objects.requireNonNullElse(bounds.headerLine(), 0L));
+    List<RowShape> rows = new ArrayList<>();
+    int[] commentCount = {0};
+    readLines(
+        firstLine,
+        row -> {
+          if (options.guessesNothing
+              || row.line() == firstLine && bounds.headerLine() != null
+              || !RowShape.isRule(row, 2)) {
+            RowShape shape = new RowShape(row);
+            commentCount[0] += shape.isComment() && commentCount[0] == rows.size() ? 1 : 0;
+            rows.add(shape);
+          }
+          return rows.size() < SAMPLE_ROWS + Math.min(commentCount[0], MAX_COMMENT_ROWS);
+        });
+    if (rows.isEmpty() && firstLine <= 1 && bounds.lines().last() == Long.MAX_VALUE) {
+      throw console.error("The file has only empty rows");
+    }
+    if (rows.isEmpty() && (bounds.headerLine() == null || bounds.headerLine() == 0)) {
+      throw console.error("The lines " + bounds.lines() + " have no rows. Correct --lines");
+    }
+    return rows;
+  }
+
+  /**
+   * Passes the rows from a line to the end of the bounds to the visitor, until it returns false.
+   */
+  private void readLines(long firstLine, Predicate<RawRow> visitor) throws IOException {
+    long lastLine = bounds.lines().last();
+    boolean skipsLines = !options.skippedLines.isEmpty();
+    grid.read(
+        row ->
+            row.line() <= lastLine
+                && (row.line() < firstLine
+                    || (skipsLines && options.skippedLines.contains(row.line()))
+                    || visitor.test(row)));
+  }
+
+  private long firstBodyLine() {
+    return header.isEmpty() ? bounds.lines().first() : header.get(header.size() - 1).line() + 1;
+  }
+
+  private List<RowShape> body() {
+    return sample.stream().filter(row -> row.line() >= firstBodyLine()).toList();
+  }
+
+  /** Finds the rows to skip. Returns false if an answer has changed the lines to look at. */
+  private boolean findExtraRows() throws IOException {
+    List<RowShape> above = sample.stream().filter(row -> row.line() < firstBodyLine()).toList();
+    if (options.extraRows == ReadOptions.ExtraRows.KEEP
+        || (options.guessesNothing && options.extraRows == null)) {
+      noteHeader(above);
+      return true;
+    }
+    boolean isCsv = grid.hasFixedFieldCount();
+    ExtraRowRules.Table table =
+        new ExtraRowRules.Table(
+            above.subList(Math.max(0, above.size() - MAX_NAMED_TITLES), above.size()),
+            header,
+            new ColumnShapes(body()),
+            isCsv,
+            isCsv && !options.allowsRaggedRows);
+    ExtraRowRules rules = examine(table, false);
+    if (rules.totals().needsAllSums()) {
+      rules = examine(table, true);
+    }
+    List<NextTable> nextTables = rules.nextTables();
+    if (!nextTables.isEmpty()) {
+      TableBounds chosen = askForTable(nextTables);
+      if (!chosen.equals(bounds)) {
+        bounds = chosen;
+        return false;
+      }
+    }
+    noteHeader(above);
+    if (nextTables.isEmpty()) {
+      extraLines = ExtraRowChoice.choose(rules.extraRows(), options, console);
+      noteLabelledRow(rules.totals().firstLabelledRow(), rules.extraRows());
+    }
+    return true;
+  }
+
+  private ExtraRowRules examine(ExtraRowRules.Table table, boolean sumsAllRows) throws IOException {
+    ExtraRowRules rules = new ExtraRowRules(table, sumsAllRows, options.layout.keptLines);
+    readLines(firstBodyLine(), rules::add);
+    rules.finish();
+    return rules;
+  }
+
+  private TableBounds askForTable(List<NextTable> tables) {
+    List<Choice<TableBounds>> choices = new ArrayList<>();
+    RowShape start = header.isEmpty() ? sample.get(0) : header.get(0);
+    TableBounds first = bounds.withLines(start.line(), tables.get(0).firstLine() - 1);
+    choices.add(bounds.tableChoice(start, start.line(), first.lines().last()));
+    for (int i = 0; i < tables.size(); i++) {
+      long last = i + 1 < tables.size() ? tables.get(i + 1).firstLine() - 1 : bounds.lines().last();
+      choices.add(bounds.tableChoice(tables.get(i).header(), tables.get(i).firstLine(), last));
+    }
+    choices.add(new Choice<>("all rows are data of one table", "--extra-rows keep", bounds));
+    return console.ask(
+        "Another table seems to begin in " + tables.get(0).header().raw.describe(), choices);
+  }
+
+  private void noteHeader(List<RowShape> above) {
+    List<RowShape> titles = above.subList(0, above.size() - header.size());
+    titles.stream()
+        .limit(MAX_NAMED_TITLES)
+        .forEach(
+            title -> console.note("Skipped " + title.raw.describe() + " above the column names"));
+    if (titles.size() > MAX_NAMED_TITLES) {
+      console.note(
+          "Skipped "
+              + Printable.countWithNoun(titles.size() - MAX_NAMED_TITLES, "more row")
+              + " above the column names");
+    }
+    if (header.size() > 1 && bounds.headerRows() == null) {
+      console.note(
+          "The column names are joined from the lines "
+              + header.get(0).line()
+              + " to "
+              + (firstBodyLine() - 1)
+              + ". Use --header-line and --header-rows to change that");
+    }
+  }
+
+  private void noteLabelledRow(@Nullable RawRow row, List<ExtraRow> extraRows) {
+    if (row != null && extraRows.stream().noneMatch(extra -> extra.line() == row.line())) {
+      console.note(
+          "The row in "
+              + row.describe()
+              + " may be a total, but is read as data. Use --skip-line "
+              + row.line()
+              + " to leave it out");
+    }
+  }
+
+  private List<String> chooseHeadings() throws IOException {
+    if (header.isEmpty()) {
+      List<String> target = options.layout.targetColumns;
+      int usedWidth = sample.stream().mapToInt(row -> row.raw.usedWidth()).max().orElse(0);
+      if (target.contains("column_1")
+          || (usedWidth != target.size()
+              && (usedWidth > target.size()
+                  || sample.get(0).raw.cells().size() != target.size()))) {
+        return List.of();
+      }
+      console.note(
+          "The fields fill the table's columns in their order: " + String.join(", ", target));
+      return target;
+    }
+    List<String> names =
+        new ArrayList<>(
+            HeaderRows.join(header, header.size() > 1 ? grid.mergedRanges() : List.of()));
+    if (options.layout.hasRowNames || (!options.guessesNothing && hasRowNames(names))) {
+      names.add(0, "row_name");
+    }
+    return names;
+  }
+
+  /**
+   * Returns whether each row begins with a name that has no heading, as R writes it. One field too
+   * many can also come from a separator inside a value, so the names must be quoted and distinct.
+   */
+  private boolean hasRowNames(List<String> names) {
+    List<RowShape> body = body();
+    boolean hasRowNames =
+        grid.hasFixedFieldCount()
+            && !body.isEmpty()
+            && body.stream()
+                .allMatch(
+                    row -> row.raw.cells().size() == names.size() + 1 && isQuoted(row.raw.cell(0)))
+            && body.stream().anyMatch(row -> row.raw.usedWidth() > names.size())
+            && body.stream().map(row -> row.text(0)).distinct().count() == body.size()
+            && isQuoted(header.get(0).raw.cell(0))
+            && !HeaderRows.lettersOf(names.get(0)).equals("id")
+            && (body.get(0).text(0).equals("1")
+                || (!LayoutWords.isHeading(names.get(0))
+                    && body.stream().noneMatch(row -> isQuoted(row.raw.cell(1)))));
+    if (hasRowNames) {
+      console.note(
+          "The header has one field fewer than the rows, so the first column is named row_name");
+    }
+    return hasRowNames;
+  }
+
+  private static boolean isQuoted(@Nullable Cell cell) {
+    return cell != null && (cell.kind() == Cell.Kind.TEXT || cell.kind() == Cell.Kind.QUOTED);
+  }
+
+  @Override
+  public char separator() {
+    return grid.separator();
+  }
+
+  @Override
+  public List<String> headings() {
+    return headings;
+  }
+
+  @Override
+  public void read(Consumer<RawRow> visitor) throws IOException {
+    MergedCellFiller filler =
+        options.layout.fillsMergedCells ? new MergedCellFiller(grid.mergedRanges()) : null;
+    FieldCounts counts = grid.hasFixedFieldCount() ? new FieldCounts() : null;
+    readLines(
+        firstBodyLine(),
+        row -> {
+          if (Arrays.binarySearch(extraLines, row.line()) < 0) {
+            if (counts != null) {
+              counts.check(row);
+            }
+            visitor.accept(filler == null ? row : filler.fill(row));
+          }
+          return true;
+        });
+    for (MergedRange range : filler == null ? grid.mergedRanges() : List.<MergedRange>of()) {
+      if (range.firstLine() >= firstBodyLine()
+          && range.firstLine() < Math.min(range.lastLine(), bounds.lines().last())) {
+        console.note(
+            "The sheet has merged cells that span rows, as in line "
+                + range.firstLine()
+                + ". Only the first of these rows gets the value; --fill-merged-cells gives it to all");
+        break;
+      }
+    }
+  }
+
+  /**
+   * Refuses rows with too many or too few fields, because their values may be in the wrong columns.
+   */
+  private final class FieldCounts {
+    private @Nullable RawRow first;
+    private int maxWidth;
+    private int minCount;
+
+    void check(RawRow row) {
+      int count = row.cells().size();
+      if (first == null) {
+        first = row;
+        maxWidth = header.isEmpty() ? count : headings.size();
+        minCount =
+            header.isEmpty()
+                ? row.usedWidth()
+                : header.stream().mapToInt(names -> names.raw.usedWidth()).max().orElseThrow();
+      }
+      RawRow names = header.isEmpty() ? first : header.get(0).raw;
+      if (count > maxWidth && row.usedWidth() > maxWidth) {
+        throw fieldCountError(
+            row,
+            names,
+            "Put quotes around values that contain the separator, or give --separator or --header-line"
+                + (row.line() == first.line() && count == maxWidth + 1
+                    ? ". If the first column has no heading, add --row-names"
+                    : ""));
+      }
+      if (!options.allowsRaggedRows && (count < minCount || count != first.cells().size())) {
+        throw fieldCountError(
+            row,
+            count < minCount ? names : first,
+            "Correct the file, or skip this row with --skip-line "
+                + row.line()
+                + ". To accept rows that omit their last fields or have extra empty fields, add"
+                + " --ragged-rows");
+      }
+    }
+  }
+
+  private CommandException fieldCountError(RawRow row, RawRow model, String advice) {
+    return console.error(
+        "The row in "
+            + row.describe()
+            + " has "
+            + Printable.countWithNoun(row.cells().size(), "field")
+            + ", but line "
+            + model.line()
+            + " has "
+            + model.cells().size()
+            + ". "
+            + advice);
+  }
+}

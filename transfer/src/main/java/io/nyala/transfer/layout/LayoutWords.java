@@ -1,0 +1,156 @@
+package io.nyala.transfer.layout;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The words that hint at the role of a row, in common languages. A word is only one piece of
+ * evidence: the rules also work from the form and the sums of a table.
+ */
+final class LayoutWords {
+  private static final int MAX_LABEL_LENGTH = 60;
+
+  private static final Set<String> TOTALS =
+      words(
+          """
+          total totals totale totali totaal totalt totales totaux totais subtotal subtotals
+          subtotale subtotaal grandtotal sum summe summa somme somma soma suma gesamt gesamtsumme
+          gesamtergebnis gesamtbetrag zwischensumme endsumme insgesamt zusammen eindtotaal ialt
+          yhteensä kokku kopā razem ogółem łącznie celkem spolu összesen ukupno skupaj toplam
+          jumlah tổng итого всего разом всього усього общо укупно σύνολο المجموع الإجمالي कुल
+          รวม 计 計 계""");
+
+  /** The ends of labels in scripts that put no spaces between words. */
+  private static final List<String> TOTAL_ENDINGS =
+      List.of("合计 合計 总计 總計 総計 小计 小計 共计 总数 総数 總數 합계 총계 소계".split(" "));
+
+  private static final Set<String> QUALIFIERS_OF_TOTALS =
+      words("grand sub sous général general geral genel generale");
+
+  private static final Set<String> HEADINGS =
+      words(
+          """
+          abbreviation account action address age alias amount answer area artist attribute author
+          balance body brand capital category city class code col color colour column comment
+          company content continent cost count country county credit currency customer date day
+          debit definition department desc description destination detail district domain email
+          employee english entity event field file filename first firstname format from fruit gender
+          gene genre group header host id identifier index input iso item job key keyword kind label
+          lang language last lastname lat latitude level link location lon longitude mail manager
+          meaning message model month municipality name no note nr number organisation organization
+          origin output owner parameter parent password path person phone place player position
+          postcode price product property province qty quantity question rank rate ref reference
+          region remark result role score section sector sentence sex size sku source species state
+          status street subject summary surname symbol tag target team term text ticker time
+          timestamp title to topic town translation type unit url user username val value variable
+          version website weight word year zip
+          abteilung adresse anzahl art artikel bemerkung beschreibung betrag bezeichnung datum farbe
+          firma jahr kategorie kunde land menge nachname nummer ort plz preis produkt stadt straße
+          titel typ vorname wert année catégorie commune libellé montant nom pays prix
+          prénom région titre valeur ville apellido año cantidad categoría ciudad codigo código
+          descripcion descripción dirección estado fecha municipio nombre pais país precio producto
+          provincia tipo título valor cidade descrição nome città codice cognome comune descrizione
+          paese bedrag naam omschrijving plaats namn navn nimi imię miasto nazwa nazwisko jméno
+          město název név ad adı şehir nama kota адрес город дата имя код наименование название
+          описание страна тип фамилия όνομα""");
+
+  private static final List<String> HEADING_ENDINGS =
+      List.of(
+          ("名 名称 名稱 名前 号 號 码 碼 コード 日期 日付 地址 住所 城市 都市 国家 地区 类型 类别 種類 区分 分類 内容 备注 備考 部门 部署"
+                  + " 性别 性別 标题 金额 金額 数量 都道府県 명 명칭 이름 번호 코드 주소 도시 지역 구분 분류 일자 내용 비고 부서 금액 품목")
+              .split(" "));
+
+  /** Words that label a fact about the whole file, as in "Opening balance,12.50". */
+  private static final Set<String> FACTS =
+      words(
+          """
+          account acct as balance created date downloaded end exported from generated iban limit
+          period printed published released report start statement time to updated version year bis
+          datum erstellt konto kontonummer kontostand saldo stand von zeitraum compte solde cuenta
+          fecha conta conto data rekening""");
+
+  private static final Pattern WORD_BOUNDARY =
+      Pattern.compile("[^\\p{L}\\p{M}]+|(?<=\\p{Ll})(?=\\p{Lu})");
+  private static final Pattern MISSING_VALUE =
+      Pattern.compile("(?i)n/?a|n\\.[ad]\\.|none|nil|unknown|missing|[-–—?.…:*]+|#[A-Z/0]+[!?]");
+  private static final Pattern ROW_COUNT =
+      Pattern.compile(
+          "(?iu)[(\\[]?\\d[\\d,.]* (rows?|records?|row\\(s\\)|record\\(s\\)|zeilen?|lignes?|filas?)"
+              + "( (affected|selected|returned|fetched|exported|in set|betroffen)\\b.*)?[)\\].]?"
+              + "|Time taken: .*|Completion time: .*");
+  private static final Pattern NOTE_START =
+      Pattern.compile(
+          "(?isu)```.*|(©|[*#†]+\\h).*|NB[.:].*|(data )?(sources?|notes?|footnotes?|quellen?|hinweise?|fuente"
+              + "|fonte|bron|источник|注|资料来源|出典|자료|출처)\\h*[:：].*");
+
+  private LayoutWords() {}
+
+  private static Set<String> words(String text) {
+    return Set.copyOf(Arrays.asList(text.split("\\s+")));
+  }
+
+  private static List<String> wordsOfLabel(String text) {
+    return text.length() > MAX_LABEL_LENGTH
+        ? List.of()
+        : WORD_BOUNDARY
+            .splitAsStream(text)
+            .filter(word -> !word.isEmpty())
+            .map(word -> word.toLowerCase(Locale.ROOT))
+            .toList();
+  }
+
+  /** Returns whether the text is a label such as "Total" or "Grand total:", and nothing more. */
+  static boolean isTotal(String text) {
+    List<String> words = wordsOfLabel(text);
+    return TOTAL_ENDINGS.contains(String.join("", words))
+        || (words.stream().anyMatch(TOTALS::contains)
+            && words.stream()
+                .allMatch(w -> TOTALS.contains(w) || QUALIFIERS_OF_TOTALS.contains(w)));
+  }
+
+  /** Returns whether the text has a word for a total, as "Report Total" has. */
+  static boolean mentionsTotal(String text) {
+    List<String> words = wordsOfLabel(text);
+    return words.stream().anyMatch(TOTALS::contains)
+        || TOTAL_ENDINGS.stream().anyMatch(String.join("", words)::endsWith);
+  }
+
+  /** Returns whether the text is a usual column name, such as "Last name" or "country_code". */
+  static boolean isHeading(String text) {
+    List<String> words = wordsOfLabel(text);
+    if (words.isEmpty() || words.size() > 4 || text.contains("@") || text.contains("://")) {
+      return false;
+    }
+    String last = words.get(words.size() - 1);
+    return HEADINGS.contains(last)
+        || (last.endsWith("s") && HEADINGS.contains(last.substring(0, last.length() - 1)))
+        || (words.size() > 2 && words.get(1).equals("of") && HEADINGS.contains(words.get(0)))
+        || HEADING_ENDINGS.stream().anyMatch(last::endsWith);
+  }
+
+  static boolean namesFact(String text) {
+    return wordsOfLabel(text).stream().anyMatch(FACTS::contains);
+  }
+
+  static boolean isMissingValue(String text) {
+    return text.length() < 10 && MISSING_VALUE.matcher(text).matches();
+  }
+
+  /** Returns whether the text is the last line of a SQL client's output, such as "(5 rows)". */
+  static boolean isRowCount(String text) {
+    return text.length() < 2 * MAX_LABEL_LENGTH && ROW_COUNT.matcher(text).matches();
+  }
+
+  /** Returns whether the text begins as only notes do, for example with "Source:". */
+  static boolean beginsNote(String text) {
+    return NOTE_START.matcher(text).matches();
+  }
+
+  /** Returns whether the text has four or more words, or a label with a colon. */
+  static boolean isSentence(String text) {
+    return text.endsWith(":") || text.contains(": ") || text.split("\\h+", 4).length == 4;
+  }
+}

@@ -1,0 +1,73 @@
+package io.nyala.transfer.read;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/** The command-line options that say where the table stands in a CSV file or a sheet. */
+public final class LayoutOptions {
+  /** The lines from {@code first} to {@code last}, which is Long.MAX_VALUE for an open end. */
+  public record LineRange(long first, long last) {
+    @Override
+    public String toString() {
+      return first + "-" + (last == Long.MAX_VALUE ? "" : last);
+    }
+  }
+
+  @Option(
+      names = "--header-rows",
+      paramLabel = "<count>",
+      description = "Number of rows that are joined into the column names.")
+  public @Nullable Integer headerRows;
+
+  @Option(
+      names = "--lines",
+      paramLabel = "<first-last>",
+      converter = LineRangeConverter.class,
+      description = "Lines that hold the table and its header, such as 5-20 or 5-.")
+  public LineRange lines = new LineRange(1, Long.MAX_VALUE);
+
+  @Option(
+      names = "--keep-line",
+      paramLabel = "<line>",
+      split = ",",
+      description = "Line that is data, although it looks like a total or a note. May be repeated.")
+  public Set<Long> keptLines = new HashSet<>();
+
+  @Option(
+      names = "--row-names",
+      description = "The header has no field for the first column, which is then named row_name.")
+  public boolean hasRowNames;
+
+  @Option(
+      names = "--fill-merged-cells",
+      description = "Repeat the value of merged Excel cells in each row that they span.")
+  public boolean fillsMergedCells;
+
+  /** The column names of the table to fill; empty for a new table. */
+  public List<String> targetColumns = List.of();
+
+  /** Reads the value of {@code --lines}. */
+  public static final class LineRangeConverter implements CommandLine.ITypeConverter<LineRange> {
+    private static final Pattern RANGE = Pattern.compile("([1-9]\\d{0,17})-(\\d{0,18})");
+
+    @Override
+    public LineRange convert(String text) {
+      Matcher match = RANGE.matcher(text);
+      if (match.matches()) {
+        long first = Long.parseLong(match.group(1));
+        long last = match.group(2).isEmpty() ? Long.MAX_VALUE : Long.parseLong(match.group(2));
+        if (first <= last) {
+          return new LineRange(first, last);
+        }
+      }
+      throw new CommandLine.TypeConversionException(
+          "give the first and the last line, such as 5-20, or 5- for all lines from 5 on");
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package io.nyala.transfer.layout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.nyala.cli.client.CommandException;
+import io.nyala.spi.catalog.Column;
+import io.nyala.transfer.ImportResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which rows of a file are data. In the cases, a slash with spaces around it ends a line. */
+class TableLayoutTest {
+  @TempDir Path directory;
+
+  private Path file(String text) throws IOException {
+    return Files.writeString(
+        directory.resolve("a.csv"), text.replace(" / / ", "\n\n").replace(" / ", "\n") + "\n");
+  }
+
+  /** Returns the column names and the number of rows. */
+  static String outline(ImportResult result) {
+    return result.columns().stream()
+            .map(column -> column.split(" ")[0].replace("column_", "c"))
+            .collect(Collectors.joining(" "))
+        + " "
+        + result.rows().size();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " => ",
+      quoteCharacter = '`',
+      textBlock =
+          """
+      name,score, / Ann,4, / Bob,5, / Cy,absent,was ill / Di,7, / Ed,3, => name score c3 5
+      name,town, / Ann,York, / Bob,Hull,moved / Cy,Bath, => name town c3 3
+      name,a,b,c,d / Ann,,,, / Bob,1,,, / Cy,5,2,8,4 / Di,3,9,4,4 => name a b c d 4
+      name,,, / Ann,,, / Bob,,, / Cy,was,very,ill / Di,,, => name c2 c3 c4 4
+      Account:,123 / From:,2024-01-01 / To:,2024-01-31 / / day,text,amount / 2024-01-02,a,1.50 => day text amount 1
+      Account,Giro / Opening balance,1.50 / Closing balance,3.00 / / day,text,ref,amount / 2024-01-02,a,x,1.50 => day text ref amount 1
+      Sales / / name,n / a,1 / b,5 => name n 2
+      Customer list / name,town / Ann,York / Bob,Hull => name town 2
+      `# made by a, b / # unit: kg / name,n / a,1 / b,5` => name n 2
+      `# a comment / #name,n / a,1 / b,5` => name n 2
+      `# a comment / name / Ann / Bob` => name 2
+      `#,name,kind / 1,a,x / 2,b,y` => c1 name kind 2
+      `#ff0000,1.5 / #00ff00,2.25 / #0000ff,0.5` => c1 c2 3
+      id,n / --,- / 1,a / 2,b / / (2 rows affected) => id n 2
+      id | n / ---+--- / 1 | a / 2 | b / (2 rows) => id n 2
+      name / ---- / Ann / Bob / (2 rows) => name 2
+      Report / id,n / 1,a / 2,b / / Report / id,n / 3,c => id n 3
+      Region,Sales,,Costs, / ,net,gross,net,gross / N,1,2,3,4 / S,5,6,7,8 => region sales_net sales_gross costs_net costs_gross 2
+      Region,Sales,Sales,Costs / ,net,gross,net / N,1,2,3 / S,5,6,7 => region sales_net sales_gross costs_net 2
+      ,2023,,2024, / town,men,women,men,women / a,11,7,3,4 / b,5,6,7,8 => town 2023_men 2023_women 2024_men 2024_women 2
+      `"x","y" / "1",5.5,"a" / "2",1.5,"b"` => row_name x y 2
+      id,n, / 1,a / 2,b => id n 2
+      id,n / 1,a, / 2,b, => id n 2
+      country,2021,2022,2023 / A,1.5,2.5,3.5 / B,2.5,2.25,3.1 => country 2021 2022 2023 2
+      Gemeinde,2023,2022 / A,15,25 / B,2500,22 => gemeinde 2023 2022 2
+      town,2024-01-01,2024-01-02 / a,4,7 / b,2,9 => town 2024_01_01 2024_01_02 2
+      5.1,3.5,setosa / 4.9,3.0,setosa / 6.3,3.3,virginica => c1 c2 c3 3
+      2024-01-31,Account fee,3 / 2024-02-01,Rent,500 => c1 c2 c3 2
+      Ann,1990,2005 / Bob,1985,2001 => c1 c2 c3 2
+      Vorname,Stadt / Anna,Berlin / Jan,Bonn => vorname stadt 2
+      alpha,beta / Ann,York / Bob,Hull => alpha beta 2
+      name,n / a,1 / b,2 / c,3 => name n 3
+      name,n / a,10 / b,20 / c,30 => name n 3
+      name,n / a,0 / b,0 / c,0 / d,0 => name n 4
+      name,n / a,1 / b,1 / c,2 / d,4 / e,8 / f,16 / g,32 / h,64 / i,128 => name n 9
+      name,n / a,9.99 / b,-9.99 / c,9.99 / d,9.99 => name n 4
+      name,n / Shell,3 / Total,4 / BP,9 => name n 3
+      day,who,ref,text,n / 2024-01-01,a,b,c,1200.17 / 2024-01-02,a,b,c,310.45 / 2024-01-03,a,b,c,95.10 / ,,,,1605.72 => day who ref text n 3
+      Gifts,,, / The minister,,May to June, / Date,From,Item,Value / NIL,,, => date from item value 1
+      2024-01-31,Rent,7.80 => c1 c2 c3 1
+      film,n / Up,3 / Heat,8 / Total Recall,4 => film n 3
+      name,ref,n / a,x,10 / b,y,20 / c,z,35 / Total,,65 => name ref n 3
+      id,n / 1,10 / 2,25 / ---,--- / Total,35 / / Source: our shop => id n 2
+      """)
+  void readsWithoutAQuestion(String text, String expected) throws IOException {
+    assertThat(outline(ImportResult.of(file(text)))).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " => ",
+      quoteCharacter = '`',
+      textBlock =
+          """
+      name,town,score, / Ann,York,absent,ill / Bob,Hull,4, / Cy,Bath,5, => --keep-line 2 => name town score c4 3
+      item,n,,, / bolt,4,,, / nut,9,,, / pin,2,,, / ,,,, / site,town,day,staff,area / A,York,2020-01-31,4,90 => --lines 1-5 => item n 3
+      item,n / bolt,4 / nut,9 / / Sites / site,staff / A,4 / B,6 => --lines 1-4 => item n 2
+      name,town / Ann,York / Bob,Hull / / product,colour / nut,red => --lines 1-4 => name town 2
+      `label,ref,n / "a","x",10 / "b","y",20 / "Total",,30 ` => --extra-rows skip => label ref n 2
+      품목,금액 / 가,10 / 나,20 / 다,35 / 합계,65 => --extra-rows skip => 품목 금액 3
+      item,ref,n / a,x,10 / b,y,20 / c,z,35 / Report Total,,65 => --extra-rows skip => item ref n 3
+      item,n / a,10 / b,20 / c,35 / Everything,65 => --extra-rows skip => item n 3
+      item,n / a,10.4 / b,20.3 / c,35.1 / d,17.7 / Everything,83.6 => --extra-rows skip => item n 4
+      x,y / 12,7 / 31,5 / 43,12 => --extra-rows skip => x y 2
+      item;n / a;1.200,50 / b;20,25 / ;1.220,75 => --extra-rows skip => item n 2
+      area,n / World,650 / a,310 / b,205 / c,135 => --extra-rows skip => area n 3
+      area,n / Total,700 / a,310 / b,205 / c,135 => --extra-rows skip => area n 3
+      area,item,n / N,a,11 / N,b,20 / N,,31 / S,a,5 / S,b,8 / S,,13 / ,,44 => --extra-rows skip => area item n 4
+      item,n / a,1 / b,2 / Subtotal,3 / c,4 / d,4 => --extra-rows skip => item n 4
+      day,text,n / 2024-01-01,a,5 / 2024-01-02,b,7 / Average,,6 => --extra-rows skip => day text n 2
+      id,n / 1,a / North, / 2,b / 3,c => --extra-rows skip => id n 3
+      title,n,m / The man who was late,1,2 / A very long way home,7,5 / / Once upon a time,, => --extra-rows skip => title n m 2
+      Ann,York / Bob,Hull / Cy,York => --header-line 0 => c1 c2 3
+      Ann,ann@x.org / Bob,bob.b@y.com => --header-line 0 => c1 c2 2
+      Ann,York / Bob,Hull / Cy,Bath => --header-line 1 => ann york 2
+      Sales in May / 1,a,2.5 / 2,b,3.5 => --lines 2- --header-line 0 => c1 c2 c3 2
+      product,1,2,3 / a,7,3,9 / b,4,4,1 => --header-line 1 => product 1 2 3 2
+      """)
+  void asksAndThePastedOptionsAnswer(String text, String options, String expected)
+      throws IOException {
+    Path file = file(text);
+    assertThat(catchThrowableOfType(CommandException.class, () -> ImportResult.of(file)))
+        .hasMessageEndingWith("\n  " + options);
+    assertThat(outline(ImportResult.of(file, options.split(" ")))).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " => ",
+      quoteCharacter = '`',
+      textBlock =
+          """
+      item,n / bolt,4 / / Sites / site,staff / A,4 / B,6 => --lines 4- => site staff 2
+      T / name,weight / ,kg / a,4 => --header-line 2 --header-rows 2 => name weight_kg 1
+      x,y / a,1,2 / b,3,5 => --row-names => row_name x y 2
+      id,n / 1,10 / 2,25 / Total,35 => --keep-line 4 => id n 3
+      1,2 / ---,--- / 1,2 / 3,4 / Total,6 => --no-guess => 1 2 4
+      """)
+  void followsTheOptions(String text, String options, String expected) throws IOException {
+    assertThat(outline(ImportResult.of(file(text), options.split(" ")))).isEqualTo(expected);
+  }
+
+  @Test
+  void theColumnsOfAnExistingTableShowWhetherThereIsAHeader() throws IOException {
+    List<Column> table = ImportResult.table("ann string", "york string");
+    assertThat(
+            outline(ImportResult.of(List.of(file("Ann,York / Bob,Hull / Cy,York")), table, null)))
+        .isEqualTo("ann york 2");
+    assertThat(ImportResult.of(List.of(file("Di,Ely / Bob,Hull")), table, "1\n").rows())
+        .containsExactly("Di|Ely", "Bob|Hull");
+  }
+
+  @Test
+  void findsAnUnlabelledTotalOfALongFile() throws IOException {
+    StringBuilder text = new StringBuilder("item,n\n");
+    long sum = 0;
+    for (int i = 0; i < 30_000; i++) {
+      text.append("a,").append(i % 97).append('\n');
+      sum += i % 97;
+    }
+    Path file = file(text + "z," + sum);
+    assertThat(catchThrowableOfType(CommandException.class, () -> ImportResult.of(file)))
+        .hasMessageContaining("line 30002 ('z | " + sum + "') may be a total");
+  }
+}
