@@ -18,6 +18,7 @@ import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.expression.Expression.Special;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.TimestampValue;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.FileFormat;
 import java.io.IOException;
@@ -309,6 +310,28 @@ class FaultyOrcWritersTest {
       writer.addRowBatch(batch);
     }
     return path;
+  }
+
+  /** Some writers count the fraction of a time before 1970 backwards from the stored second. */
+  @ParameterizedTest
+  @CsvSource({"0, -500000000", "0, -1", "-7, -999999999", "-86400, -1000"})
+  void negativeNanosecondsCountBack(long second, int nanos) throws IOException {
+    Path file =
+        small(
+            "timestamp",
+            batch -> {
+              TimestampColumnVector times = (TimestampColumnVector) batch.cols[0];
+              times.setIsUTC(true);
+              times.time[0] = second * 1_000;
+              times.nanos[0] = nanos;
+              batch.size = 1;
+            });
+    ScanSpec scan = scan(columns("x", DataType.TIMESTAMP), Map.of());
+    for (String own : List.of("true", "false")) {
+      assertThat(read(config("nyala.storage.orc.decoders", own), scan, whole(file, ORC), 10))
+          .as("own decoders: %s", own)
+          .containsExactly(List.of(new TimestampValue(second - 1, nanos + 1_000_000_000)));
+    }
   }
 
   /** Also where orc-core converts the column. */
