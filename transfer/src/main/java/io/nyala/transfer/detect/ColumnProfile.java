@@ -85,6 +85,7 @@ final class ColumnProfile {
     isEmpty = false;
     if (options.guessesNothing
         && firstNotPlain == null
+        && !(options.isHiveText && cell.text().isEmpty())
         && !PlainNotation.accepts(cell, rules, options)) {
       firstNotPlain = new ExampleValue(line, cell.text());
     }

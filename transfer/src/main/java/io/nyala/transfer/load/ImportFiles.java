@@ -66,12 +66,16 @@ public final class ImportFiles implements Closeable {
       return new FileWithSchema(
           new ColumnarFile(file.uncompressedFile(), format, console), options, console);
     }
+    if (format == TransferFormat.CSV || format == TransferFormat.TSV) {
+      CsvGrid grid = new CsvGrid(file, format, options);
+      return new SchemalessFile(
+          new GridTable(grid, grid.options(), console), grid.options(), console);
+    }
     CellTable table =
         switch (format) {
           case JSON, JSONL -> openJson(file, format, options);
           case XLSX -> new GridTable(openWorkbook(file).chooseSheet(options), options, console);
-          case XLS -> new GridTable(XlsGrid.open(file, options), options, console);
-          default -> new GridTable(new CsvGrid(file, format, options), options, console);
+          default -> new GridTable(XlsGrid.open(file, options), options, console);
         };
     return new SchemalessFile(table, options, console);
   }

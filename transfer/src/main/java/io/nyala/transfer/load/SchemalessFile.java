@@ -12,11 +12,13 @@ import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.ColumnRules;
+import io.nyala.transfer.value.HiveCollections;
 import io.nyala.transfer.value.Notation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An imported CSV, JSON or Excel file. Such a file declares no column types, so the types are
@@ -24,6 +26,7 @@ import java.util.List;
  */
 final class SchemalessFile implements IncomingFile {
   private final CellTable table;
+  private final boolean isHiveText;
   private final TableProfile profile;
   private final ConsolePrompter console;
   private final List<String> names = new ArrayList<>();
@@ -40,6 +43,7 @@ final class SchemalessFile implements IncomingFile {
    */
   SchemalessFile(CellTable table, ReadOptions options, ConsolePrompter console) throws IOException {
     this.table = table;
+    this.isHiveText = options.isHiveText;
     this.console = console;
     this.profile = new TableProfile(options, index -> rulesOf(table, index, options), console);
     table.read(profile::add);
@@ -157,7 +161,22 @@ final class SchemalessFile implements IncomingFile {
       if (!profile.findPlainCell(row, fileColumn, plain)
           || !plainConverter.convert(plain, target.builder(mapping.target()), target.position())) {
         Cell cell = profile.cellOrNull(row, fileColumn);
-        target.set(mapping.target(), convert(cell, mapping, notation, "line", row.line()));
+        target.set(
+            mapping.target(),
+            isHiveText && mapping.type().isNested()
+                ? convertCollection(cell, row)
+                : convert(cell, mapping, notation, "line", row.line()));
+      }
+    }
+
+    private @Nullable Object convertCollection(@Nullable Cell cell, RawRow row) {
+      if (cell == null || cell.kind() == Cell.Kind.NULL) {
+        return null;
+      }
+      try {
+        return HiveCollections.convert(cell.text(), mapping.type());
+      } catch (IllegalArgumentException e) {
+        throw typeMismatchError(cell.text(), mapping, "line", row.line(), e);
       }
     }
   }

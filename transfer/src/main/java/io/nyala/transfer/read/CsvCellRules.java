@@ -30,7 +30,14 @@ final class CsvCellRules {
   @Nullable Cell toCell(CsvRow row, int field) {
     return row.isQuoted(field)
         ? quotedCell(row.text(field), quotedKind(row, field))
-        : unquotedCell(row.text(field), row.isEscaped(field));
+        : row.start(field) == row.end(field) && keepsEmptyFields(row)
+            ? Cell.withoutTypeHint("")
+            : unquotedCell(row.text(field), row.isEscaped(field));
+  }
+
+  /** Returns whether an empty field without quotes is empty text. Hive writes NULL as \N. */
+  boolean keepsEmptyFields(CsvRow row) {
+    return options.isHiveText && row.size() > 1;
   }
 
   private @Nullable Cell unquotedCell(String field, boolean isEscaped) {
@@ -104,7 +111,8 @@ final class CsvCellRules {
     }
     cell.set(start == end ? null : Cell.Kind.BARE, data, start, end);
     return start == end
-        || (data[start] != '='
+        ? !keepsEmptyFields(row)
+        : (data[start] != '='
             && !mayBeSpace(data, start)
             && !mayBeSpace(data, (data[end - 1] < 0 && end - start >= 3) ? end - 3 : end - 1));
   }

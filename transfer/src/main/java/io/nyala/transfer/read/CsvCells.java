@@ -29,7 +29,7 @@ final class CsvCells extends AbstractList<@Nullable Cell> implements RandomAcces
   /** Returns whether {@link #get} returns null. Most fields show that in their first byte. */
   boolean isEmpty(int index) {
     if (row.start(index) == row.end(index)) {
-      return !row.isQuoted(index) || get(index) == null;
+      return row.isQuoted(index) ? get(index) == null : !rules.keepsEmptyFields(row);
     }
     byte first = row.data()[row.start(index)];
     return (first <= ' ' || first == '=') && get(index) == null;

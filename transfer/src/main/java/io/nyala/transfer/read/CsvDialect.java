@@ -18,6 +18,10 @@ record CsvDialect(char separator, char quote, char escape, boolean allowsSpacesB
   /** Stands for a character that the dialect lacks, such as the separator of a single column. */
   static final char NONE = '\ufffe';
 
+  CsvDialect withQuote(char otherQuote) {
+    return new CsvDialect(separator, otherQuote, escape, allowsSpacesBeforeQuotes);
+  }
+
   /** Returns whether any run of spaces and tabs is one separator, except at the ends of a line. */
   boolean hasAlignedColumns() {
     return separator == ' ' && allowsSpacesBeforeQuotes;

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the rows of a CSV or TSV file. Detects the encoding and the separator unless options give
+ * Reads the rows of a CSV or TSV file. Detects the encoding and the dialect unless options give
  * them.
  */
 public final class CsvGrid implements CellGrid {
@@ -32,6 +32,8 @@ public final class CsvGrid implements CellGrid {
   private final int separatorLineLength;
 
   private final CsvCellRules cellRules;
+  private final ReadOptions options;
+  private final boolean isQuoteConfirmed;
 
   public CsvGrid(InputFile file, TransferFormat format, ReadOptions options) throws IOException {
     this.file = file;
@@ -39,22 +41,31 @@ public final class CsvGrid implements CellGrid {
     this.encoding = EncodingDetector.detect(file, options);
     String sample = readSample(file, encoding);
     Matcher separatorLine = SEPARATOR_LINE.matcher(sample);
-    String declaration = separatorLine.lookingAt() ? separatorLine.group() : "";
+    String declaration =
+        !options.guessesNothing && separatorLine.lookingAt() ? separatorLine.group() : "";
     this.separatorLineLength = declaration.getBytes(StandardCharsets.UTF_8).length;
-    sample = sample.substring(declaration.length());
-    char separator;
-    if (options.separator != null) {
-      separator = options.separator;
-    } else if (separatorLineLength > 0) {
-      separator = separatorLine.group(1).charAt(0);
-    } else {
-      char expected = format == TransferFormat.TSV ? '\t' : ',';
-      separator =
-          SeparatorDetector.detect(sample, expected, !options.hasNoQuotes, file.fileConsole());
-    }
-    this.dialect = SeparatorDetector.detectDialect(sample, separator, !options.hasNoQuotes);
+    boolean isWholeFile = sample.length() < SAMPLE_CHARACTERS;
+    int lastBreak = Math.max(sample.lastIndexOf('\n'), sample.lastIndexOf('\r'));
+    sample =
+        sample.substring(
+            declaration.length(),
+            isWholeFile || lastBreak < declaration.length() ? sample.length() : lastBreak);
+    DialectDetector.Result detected =
+        new DialectDetector(new CsvSample.Text(sample, isWholeFile), file, encoding, options)
+            .detect(format, declaration.isEmpty() ? null : separatorLine.group(1).charAt(0));
+    this.dialect = detected.dialect();
+    this.isQuoteConfirmed = detected.isQuoteConfirmed();
+    this.options = detected.isHiveText() ? HiveTextFormat.adapt(options) : options;
     this.cellRules =
-        new CsvCellRules(options, file.fileConsole(), quotesEverything(sample, dialect));
+        new CsvCellRules(this.options, file.fileConsole(), quotesEverything(sample, dialect));
+    if (detected.isHiveText()) {
+      file.fileConsole().note("The file is read in the text format of Hive, which has no header");
+    }
+  }
+
+  /** Returns the options for the rest of the import. Hive's text format implies some. */
+  public ReadOptions options() {
+    return options;
   }
 
   private static String readSample(InputFile file, Charset encoding) throws IOException {
@@ -102,6 +113,14 @@ public final class CsvGrid implements CellGrid {
       CsvTokenizer rows = new CsvTokenizer(dialect, in, separatorLineLength > 0 ? 2 : 1, false);
       boolean followsBlank = false;
       for (CsvRow fields = rows.next(); fields != null; fields = rows.next()) {
+        if (fields.lineCount() > 1
+            && !isQuoteConfirmed
+            && SwallowedRows.isSuspect(fields, dialect.separator())) {
+          throw file.fileConsole()
+              .error(
+                  SwallowedRows.describe(fields)
+                      + ". Add --no-quotes (quotes are text) or --quote '\"' (they enclose a value)");
+        }
         RawRow row = new RawRow(fields.line(), new CsvCells(fields, cellRules), followsBlank);
         followsBlank = row.firstFilledColumn() < 0;
         if (!followsBlank && !visitor.test(row)) {
@@ -120,7 +139,7 @@ public final class CsvGrid implements CellGrid {
                 + e.line()
                 + " is not valid CSV: "
                 + e.getMessage()
-                + ". A quote inside a quoted field must be doubled. Correct the file, or "
+                + ". A quote inside a quoted field must be doubled. Correct the file, add --escape '\\' if a backslash stands before such quotes, or "
                 + "add --no-quotes if it does not quote fields");
   }
 }

@@ -43,6 +43,10 @@ public final class InputFile {
     return console;
   }
 
+  String name() {
+    return name;
+  }
+
   /** Returns the first bytes of the content. */
   byte[] firstBytes() {
     return firstBytes.clone();

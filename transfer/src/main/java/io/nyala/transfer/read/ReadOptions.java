@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
  * The command-line options that say how to read files. Each option answers a question that the
  * import might otherwise ask the user.
  */
-public final class ReadOptions {
+public final class ReadOptions implements Cloneable {
   /**
    * Says whether to skip or to keep a row that seems to hold units, totals, notes or a repeated
    * header instead of data.
@@ -60,9 +60,24 @@ public final class ReadOptions {
   @Option(
       names = "--separator",
       paramLabel = "<character>",
-      converter = SeparatorConverter.class,
-      description = "Separator of CSV fields: a character, tab, or none for a single column.")
+      converter = CsvCharacters.class,
+      description =
+          "Separator of CSV fields: a character, a code such as '\\001', tab, spaces (any run of them), or none for a single column.")
   public @Nullable Character separator;
+
+  @Option(
+      names = "--quote",
+      paramLabel = "<character>",
+      converter = CsvCharacters.class,
+      description = "Character around CSV fields, or none (default: the double quote).")
+  public @Nullable Character quote;
+
+  @Option(
+      names = "--escape",
+      paramLabel = "<character>",
+      converter = CsvCharacters.class,
+      description = "Character that makes the next quote or separator text, such as '\\', or none.")
+  public @Nullable Character escape;
 
   @Option(
       names = "--no-quotes",
@@ -138,23 +153,30 @@ public final class ReadOptions {
       description = "First year of the 100-year range in which two-digit years are read.")
   public @Nullable Integer centuryWindowStart;
 
+  /** Whether the file is in Hive's text format. This is detected, and is not an option. */
+  public boolean isHiveText;
+
   @CommandLine.Mixin public ArchiveOptions archives = new ArchiveOptions();
 
-  /** Reads the value of {@code --separator}. */
+  /** Returns a shallow copy, whose fields can be changed for one file. */
+  public ReadOptions copy() {
+    try {
+      return (ReadOptions) super.clone();
+    } catch (CloneNotSupportedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** Reads a separator that can be written, as that of an export. */
   public static final class SeparatorConverter implements CommandLine.ITypeConverter<Character> {
     @Override
     public Character convert(String text) {
-      if (text.equals("tab") || text.equals("\\t")) {
-        return '\t';
-      }
-      if (text.equals("none")) {
-        return CsvDialect.NONE;
-      }
-      if (text.length() != 1 || "\"\r\n".contains(text)) {
+      char separator = new CsvCharacters().convert(text);
+      if (separator == '"' || separator == CsvCharacters.SPACES) {
         throw new CommandLine.TypeConversionException(
             "give one character other than a quote or a line break, or the word tab");
       }
-      return text.charAt(0);
+      return separator;
     }
   }
 }

@@ -2,105 +2,151 @@ package io.nyala.transfer.read;
 
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.cli.client.Printable;
+import io.nyala.transfer.value.WrittenDate;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.function.Function;
 
 /**
  * Finds the separator of a CSV file. Chooses the candidate with which the most rows have the same
- * number of fields.
+ * number of fields. Spaces, colons and other signs also occur in single values, so they count only
+ * if no usual separator splits most rows.
  */
 final class SeparatorDetector {
-  private static final List<Character> CANDIDATES = List.of(',', ';', '\t', '|');
+  private static final List<Character> USUAL =
+      List.of(',', ';', '\t', '|', HiveTextFormat.SEPARATOR);
+  private static final List<Character> UNUSUAL =
+      List.of(':', '~', '^', '#', '!', '\037', '\036', '¦', '§', 'þ');
   private static final int SAMPLE_ROWS = 200;
 
+  private final CsvSample.Text sample;
+  private final Function<Character, CsvDialect> dialects;
+  private final ConsolePrompter console;
+
   /**
-   * How well a separator fits.
+   * Creates a detector.
    *
-   * @param fieldCount the most frequent number of fields per row, ignoring rows with a single field
-   * @param rowCount the number of rows with that many fields
+   * @param dialects returns the dialect to try with a separator
    */
-  private record SeparatorScore(char separator, int fieldCount, int rowCount) {}
-
-  private SeparatorDetector() {}
+  SeparatorDetector(
+      CsvSample.Text sample, Function<Character, CsvDialect> dialects, ConsolePrompter console) {
+    this.sample = sample;
+    this.dialects = dialects;
+    this.console = console;
+  }
 
   /**
-   * Returns the separator.
+   * Returns the separator, which may be {@link CsvCharacters#SPACES}. May ask the user.
    *
-   * @param sample the beginning of the file
    * @param expected the separator that the file's name suggests
    */
-  static char detect(String sample, char expected, boolean hasQuotes, ConsolePrompter console)
-      throws IOException {
-    List<SeparatorScore> fits = new ArrayList<>();
-    for (char candidate : CANDIDATES) {
-      fits.add(scoreSeparator(sample, detectDialect(sample, candidate, hasQuotes)));
+  char detect(char expected) throws IOException {
+    List<CsvSample> fits = new ArrayList<>();
+    for (char candidate : USUAL) {
+      if (sample.text().indexOf(candidate) >= 0) {
+        fits.add(parse(sample, candidate));
+      }
     }
-    int mostRows = fits.stream().mapToInt(SeparatorScore::rowCount).max().orElseThrow();
-    fits.removeIf(fit -> fit.rowCount() < mostRows);
-    boolean isTabExpected =
-        expected == '\t' && fits.stream().anyMatch(fit -> fit.separator() == '\t');
-    if (mostRows == 0 || isTabExpected) {
+    int mostRows = fits.stream().mapToInt(SeparatorDetector::score).max().orElse(0);
+    fits.removeIf(fit -> mostRows == 0 || score(fit) < mostRows);
+    if (fits.stream().allMatch(fit -> 2 * mostRows < fit.rows().size())) {
+      char unusual = detectUnusual();
+      if (unusual != 0) {
+        return unusual;
+      }
+    }
+    List<Character> separators = fits.stream().map(fit -> fit.dialect().separator()).toList();
+    if (separators.contains(HiveTextFormat.SEPARATOR)) {
+      return HiveTextFormat.SEPARATOR;
+    }
+    if (fits.isEmpty() || (expected == '\t' && separators.contains('\t'))) {
       return expected;
     }
     if (fits.size() == 1) {
-      return fits.get(0).separator();
+      return separators.get(0);
     }
-    return console.ask(
-        "The lines, such as line 1 ("
-            + Printable.quoted(sample.lines().findFirst().orElse(""))
-            + "), can be split at different separators",
-        fits.stream()
-            .map(
-                fit ->
-                    new ConsolePrompter.Choice<>(
-                        Printable.countWithNoun(fit.fieldCount(), "column"),
-                        "--separator "
-                            + (fit.separator() == '\t' ? "tab" : "'" + fit.separator() + "'"),
-                        fit.separator()))
-            .toList());
+    return ask(
+        fits.stream().map(fit -> choice(fit.dialect().separator(), fit.usualWidth())).toList());
   }
 
-  /** Returns the dialect of a file with the given separator. */
-  static CsvDialect detectDialect(String sample, char separator, boolean hasQuotes) {
-    String at = Pattern.quote(String.valueOf(separator));
-    boolean hasSpaces =
-        hasQuotes
-            && separator > ' '
-            && Pattern.compile(at + " +\"|\" +(" + at + "|[\r\n])").matcher(sample).find();
-    return new CsvDialect(separator, hasQuotes ? '"' : CsvDialect.NONE, CsvDialect.NONE, hasSpaces);
+  private CsvSample parse(CsvSample.Text text, char separator) throws IOException {
+    return text.parse(dialects.apply(separator), SAMPLE_ROWS);
   }
 
-  private static SeparatorScore scoreSeparator(String sample, CsvDialect dialect)
-      throws IOException {
-    Map<Integer, Integer> rowsByFieldCount = new HashMap<>();
-    int filledRows = 0;
-    boolean splitsFirstRow = false;
-    try {
-      CsvTokenizer rows = dialect.tokenize(sample);
-      for (CsvRow row = rows.next(); row != null && filledRows < SAMPLE_ROWS; row = rows.next()) {
-        List<String> fields = row.texts();
-        if (fields.size() > 1) {
-          splitsFirstRow |= filledRows == 0;
-          rowsByFieldCount.merge(fields.size(), 1, Integer::sum);
-        }
-        filledRows += fields.stream().allMatch(String::isBlank) ? 0 : 1;
-      }
-    } catch (CsvTokenizer.SyntaxException e) {
-      // Score the rows before the error. The error is reported later if this separator is chosen.
-    }
-    SeparatorScore best = new SeparatorScore(dialect.separator(), 0, 0);
-    for (Map.Entry<Integer, Integer> entry : rowsByFieldCount.entrySet()) {
-      if (entry.getValue() >= best.rowCount()) {
-        best = new SeparatorScore(dialect.separator(), entry.getKey(), entry.getValue());
-      }
-    }
+  private static int score(CsvSample fit) {
     // Ignore a candidate that occurs in only a few rows. The file may have a single column in which
     // some values contain that character.
-    boolean isRare = best.rowCount() < 2 || best.rowCount() * 10 < filledRows;
-    return isRare && !splitsFirstRow ? new SeparatorScore(dialect.separator(), 0, 0) : best;
+    int count = fit.regularRows().size();
+    boolean isRare = count < 2 || count * 10 < fit.rows().size();
+    return count == 0 || (isRare && fit.rows().get(0).size() == 1) ? 0 : count;
+  }
+
+  /** Returns spaces or a sign if they split nearly all lines alike; otherwise 0. */
+  private char detectUnusual() throws IOException {
+    List<String> lines =
+        sample
+            .text()
+            .lines()
+            .filter(line -> !line.isBlank() && !line.startsWith("#"))
+            .limit(SAMPLE_ROWS)
+            .toList();
+    if (lines.size() < 2 || lines.stream().skip(1).allMatch(SeparatorDetector::isSingleValue)) {
+      return 0;
+    }
+    CsvSample.Text text = new CsvSample.Text(String.join("\n", lines), false);
+    List<ConsolePrompter.Choice<Character>> choices = new ArrayList<>();
+    CsvSample spaced = parse(text, CsvCharacters.SPACES);
+    int width = spaced.usualWidth();
+    int numbers = spaced.numericColumns().size();
+    boolean splitsAllLines = splitsAlike(spaced) && spaced.rows().get(0).size() == width;
+    if (splitsAllLines && (numbers == width || (numbers > 0 && width > 2 && lines.size() > 2))) {
+      console.note(
+          "The columns are taken to be separated by spaces. Use --separator to change that");
+      return CsvCharacters.SPACES;
+    }
+    for (char candidate : UNUSUAL) {
+      CsvSample fit = parse(text, candidate);
+      if (splitsAlike(fit) && fit.rows().get(0).size() == fit.usualWidth()) {
+        choices.add(choice(candidate, fit.usualWidth()));
+      }
+    }
+    // Two words in each line are more often a name or a title than two columns.
+    if (splitsAllLines ? numbers > 0 || width > 2 : splitsAlike(spaced) && numbers > 2) {
+      choices.add(choice(CsvCharacters.SPACES, width));
+    } else if (choices.isEmpty()
+        && (splitsAllLines || lines.stream().allMatch(line -> line.strip().contains("  ")))) {
+      console.note(
+          "Each line is read as one value. If spaces separate columns, add --separator spaces");
+    }
+    if (choices.isEmpty()) {
+      return 0;
+    }
+    choices.add(choice(CsvDialect.NONE, 1));
+    return ask(choices);
+  }
+
+  private static boolean isSingleValue(String line) {
+    return line.matches("\\w+://\\S+") || WrittenDate.parse(line.strip()) != null;
+  }
+
+  private static boolean splitsAlike(CsvSample fit) {
+    int count = fit.regularRows().size();
+    return count > 1 && !fit.hasSyntaxError() && 5 * count >= 4 * fit.rows().size();
+  }
+
+  private static ConsolePrompter.Choice<Character> choice(char separator, int width) {
+    return new ConsolePrompter.Choice<>(
+        Printable.countWithNoun(width, "column"),
+        "--separator " + CsvCharacters.format(separator),
+        separator);
+  }
+
+  private char ask(List<ConsolePrompter.Choice<Character>> choices) {
+    return console.ask(
+        "The lines, such as line 1 ("
+            + Printable.quoted(sample.text().lines().findFirst().orElse(""))
+            + "), can be split at different separators",
+        choices);
   }
 }

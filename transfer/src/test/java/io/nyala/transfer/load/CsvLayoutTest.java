@@ -136,7 +136,7 @@ class CsvLayoutTest {
   void refusesWrongQuotes() throws IOException {
     assertRefused(HEADER + "1,\"a\nb\",2\n3,\"open,4\n5,c,6\n", "line 4", "not valid CSV");
     assertRefused("id, name\n1, \"Al\"\n2, \"Weird\" Al\n", "line 3", "not valid CSV");
-    assertRefused("id\tname\n1\t\"Weird\" Al\n", "line 2", "--no-quotes");
+    assertRefused("id\tname\n1\t\"Weird\" Al\n2\t\"Jo\"\n", "line 2", "--no-quotes");
     assertThat(ImportResult.of(file("id\tname\n1\t\"Weird\" Al\n"), "--no-quotes").rows())
         .containsExactly("1|\"Weird\" Al");
   }

@@ -1,0 +1,137 @@
+package io.nyala.transfer.load;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nyala.transfer.ImportResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Separators, quotes and escapes other than those of plain CSV. */
+class CsvDialectImportTest {
+  @TempDir Path directory;
+
+  private Path file(String name, String text) throws IOException {
+    return Files.writeString(directory.resolve(name), text);
+  }
+
+  private List<String> rows(String text, String... options) throws IOException {
+    return ImportResult.of(file("a.txt", text), options).rows();
+  }
+
+  private void assertAsks(String text, String... messageParts) {
+    assertThatThrownBy(() -> rows(text)).hasMessageContainingAll(messageParts);
+  }
+
+  @Test
+  void readsHiveText() throws IOException {
+    ImportResult result =
+        ImportResult.of(
+            file(
+                "a.txt",
+                "1\001\"a\", b \0011.250\n2\001\001\\N\n3\001\\N\001\n4\001Total\0011.250\n"));
+    assertThat(result.columns())
+        .containsExactly("column_1 bigint", "column_2 string", "column_3 decimal(18,3)");
+    assertThat(result.rows())
+        .containsExactly("1|\"a\", b |1.250", "2||<null>", "3|<null>|<null>", "4|Total|1.250");
+  }
+
+  @Test
+  void findsOutWhetherHiveTextHasAHeader() throws IOException {
+    String words = "Ann\001Rome\nBob\001Oslo\n";
+    assertThat(ImportResult.of(file("000000_0", words)).rows()).hasSize(2);
+    assertThat(ImportResult.of(file("000001_0_copy_1", "Ann,Rome\nBob,Oslo\n")).rows()).hasSize(2);
+    assertAsks(words, "--header-line 0", "--header-line 1");
+    assertThat(rows(words, "--header-line", "0")).containsExactly("Ann|Rome", "Bob|Oslo");
+    assertThat(rows("id\001name\n1\001\"a\001b\"\n2\001c\n")).containsExactly("1|a\001b", "2|c");
+  }
+
+  @Test
+  void fillsNestedColumnsFromHiveText() throws IOException {
+    var table =
+        ImportResult.table(
+            "id int", "a array<int>", "m map<string,array<string>>", "s struct<x:int,y:string>");
+    Path file =
+        file(
+            "000000_0",
+            "1\0011\002\\N\001k\003p\004q\002l\003\\N\0017\002z\n2\001\001\\N\001\\N\002\n");
+    assertThat(ImportResult.of(List.of(file), table, null).rows())
+        .containsExactly(
+            "1|[1,null]|{\"k\":[\"p\",\"q\"],\"l\":null}|{\"x\":7,\"y\":\"z\"}",
+            "2|[]|<null>|{\"x\":null,\"y\":\"\"}");
+    Path surplus = file("000001_0", "1\0011\001\\N\0017\002z\002w\n");
+    assertThatThrownBy(() -> ImportResult.of(List.of(surplus), table, null))
+        .hasMessageContaining("in line 1 does not have 2 fields");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\\001", "\\1", "\\x01", "\\u0001", "^A", "ctrl-a", "0x01", "\001"})
+  void readsSpellingsOfCtrlA(String separator) throws IOException {
+    assertThat(rows("1\001a\n2\001b\n", "--separator", separator)).containsExactly("1|a", "2|b");
+  }
+
+  @Test
+  void splitsAtSpacesOrAsks() throws IOException {
+    assertThat(rows("id  city  price\n 1  Rome   2.5\n12  \"New York\"\t3.5\n"))
+        .containsExactly("1|Rome|2.5", "12|New York|3.5");
+    assertThat(rows("x y\n1 2\n3 4\n")).containsExactly("1|2", "3|4");
+    assertAsks("model name\nPhone 12\nPhone 13\n", "--separator spaces", "--separator none");
+    assertAsks("user:id\nann:1\nbob:2\n", "--separator ':' (2 columns)", "--separator none");
+    assertThat(rows("a b\nx  y\n", "--separator", "spaces")).containsExactly("x|y");
+  }
+
+  @Test
+  void keepsOneColumnWhoseValuesHaveSpacesOrColons() throws IOException {
+    assertThat(rows("date of birth\n31 Jan 2024\n15 Feb 2024\n"))
+        .containsExactly("2024-01-31", "2024-02-15");
+    assertThat(rows("time\n12:30\n14:00\n")).containsExactly("12:30", "14:00");
+    ImportResult names = ImportResult.of(file("a.csv", "full name\nAnn Lee\nBob Roe\n"));
+    assertThat(names.rows()).containsExactly("Ann Lee", "Bob Roe");
+    assertThat(names.output()).contains("--separator spaces");
+  }
+
+  @Test
+  void detectsBackslashesOnlyWhereNothingElseFits() throws IOException {
+    assertThat(rows("id,t\n1,\"a \\\"big\\\" box\"\n2,\"12\\\"\"\n"))
+        .containsExactly("1|a \"big\" box", "2|12\"");
+    assertThat(rows("id,t\n1,a\\,b\n2,c\n")).containsExactly("1|a,b", "2|c");
+    assertThat(rows("dir,n\n\"C:\\temp\\\",1\nD:\\,2\n")).containsExactly("C:\\temp\\|1", "D:\\|2");
+    assertAsks("id,t\n1,\"a \\\"b\\\" c\"\n2,C:\\temp\n", "--escape '\\'", "--escape none");
+    assertThat(rows("id,t\n1,a~,b\n", "--escape", "~")).containsExactly("1|a,b");
+  }
+
+  @Test
+  void detectsApostrophesAsQuotes() throws IOException {
+    assertThat(rows("id,t\n1,'a, b'\n2,'it''s'\n")).containsExactly("1|a, b", "2|it's");
+    assertAsks("id,t\n1,'a'\n2,'b'\n", "--quote \"'\"");
+    assertThat(rows("id,t\n1,'007\n2,'008\n")).containsExactly("1|'007", "2|'008");
+    assertThat(rows("id,t\n1,|a,b|\n", "--quote", "|")).containsExactly("1|a,b");
+  }
+
+  @Test
+  void asksAboutQuotesThatSwallowRows() throws IOException {
+    String rows = "1\t\"Heroes\n2\tLow\n3\tSingle 12\"\n";
+    assertAsks("id\tt\n" + rows, "lines 2 to 4", "Add --no-quotes");
+    assertAsks("id,t\n" + rows.replace('\t', ','), "lines 2 to 4");
+    assertAsks(
+        "id\tt\n" + ("7\t" + "x".repeat(1000) + "\n").repeat(300) + rows, "lines 302 to 304");
+    assertThat(rows("id\tt\n" + rows, "--no-quotes")).hasSize(3);
+    assertThat(rows("id\tt\n" + rows, "--quote", "\"")).hasSize(1);
+    assertThat(rows("id\tt\n" + rows, "--no-guess", "--separator", "tab")).hasSize(1);
+    assertThat(rows("id,address\n1,\"Ann\n12 Main St, Rome\"\n")).hasSize(1);
+    assertThat(rows("id\tname\n1\t\"Weird\" Al\n")).containsExactly("1|\"Weird\" Al");
+  }
+
+  @Test
+  void guessesNoDialectIfToldSo() throws IOException {
+    assertThat(rows("a;b\n1;2\n", "--no-guess")).containsExactly("1;2");
+    assertThatThrownBy(() -> rows("id,t\n1,\"a \\\"b\\\" c\"\n", "--no-guess"))
+        .hasMessageContaining("--escape '\\'");
+  }
+}
