@@ -62,7 +62,8 @@ final class ColumnShapes {
     while (headings < rows.size() && !rows.get(headings).hasValues()) {
       headings++;
     }
-    return headings <= Math.min(MAX_HEADING_ROWS, valueRows)
+    boolean isRichInValues = headings < rows.size() && rows.get(headings).numbers().length > 2;
+    return headings <= MAX_HEADING_ROWS && (headings <= valueRows || isRichInValues)
         ? rows.subList(headings, rows.size())
         : rows;
   }

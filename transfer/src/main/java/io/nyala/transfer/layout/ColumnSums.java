@@ -39,7 +39,7 @@ final class ColumnSums {
 
     private void parse(@Nullable Cell cell, int first) {
       for (int mark = 0; mark < MARKS.length; mark++) {
-        WrittenNumber number = cell == null ? null : WrittenNumber.parse(cell, MARKS[mark]);
+        WrittenNumber number = RowShape.parseNumber(cell, MARKS[mark]);
         values[first + mark] = number == null ? Double.NaN : number.value().doubleValue();
         units[first + mark] =
             number == null ? 0 : Math.pow(10, -Math.max(0, number.value().scale()));

@@ -177,9 +177,12 @@ final class ExtraRowRules {
     }
     long misfits = shapes.misfits(row).mapToObj(row::text).distinct().count();
     if (!isSetOff) {
-      return misfits > 0
-          && row.headingCount() > 1
-          && row.hasUsualHeadings()
+      boolean namesAllValues =
+          misfits > 1
+              && misfits == shapes.valueColumns().count()
+              && (misfits > 2 || misfits == row.filled || row.headingCount() > 0);
+      return (namesAllValues || (misfits > 0 && row.headingCount() > 1 && row.hasUsualHeadings()))
+          && new RowShape(held.getLast()).hasValues()
           && shapes.misfits(row).noneMatch(column -> shapes.recurs(row, column));
     }
     return row.columnsOf(Kind.WORD).count() > 1
@@ -241,7 +244,8 @@ final class ExtraRowRules {
     boolean isFirst = dataRowCount == 0 && !table.header().isEmpty();
     if (RowShape.isRule(raw, isFirst && raw.filledCellCount() >= width ? 2 : 3)
         && (width > 1 || isFirst)) {
-      return new ExtraRow(raw, Role.RULE, true);
+      return new ExtraRow(
+          raw, Role.RULE, isFirst || raw.filledCellCount() == 1 || shapes.hasValueColumns());
     }
     RowShape row = new RowShape(raw);
     if (width > 1 && headerTexts.contains(textsOf(row))) {
@@ -318,7 +322,9 @@ final class ExtraRowRules {
       followsRule = RowShape.isRule(row.raw, 3);
       if (followsRule) {
         collect(new ExtraRow(row.raw, Role.RULE, true));
-      } else if (dataRowCount > 0 && row.hasValues() && totals.add(row.raw, true, isSetOff)) {
+      } else if (dataRowCount > 0
+          && (row.hasValues() || (row.filled > 1 && !shapes.hasValueColumns()))
+          && totals.add(row.raw, true, isSetOff)) {
         isBelowData = true;
       } else {
         ExtraRow note = classifyLastRow(row, isBelowData || isSetOff);
@@ -388,7 +394,7 @@ final class ExtraRowRules {
     boolean isSparse = shapes.hasUnusualGap(row) || isShort(row);
     boolean isNote =
         (hasNoValues && LayoutWords.beginsNote(text))
-            || (isAmongValues && (isSparse || isSetOff))
+            || (isAmongValues && (isSparse || isSetOff || LayoutWords.isTrailer(text)))
             || (isSetOff
                 && (row.isFact()
                     || (hasNoValues && hasWordAmongValues)

@@ -87,7 +87,7 @@ public final class GridTable implements CellTable {
         return false;
       }
       index = sample.stream().map(RowShape::line).toList().indexOf(line);
-      mayExtend = true;
+      mayExtend = found.headerRows() == null;
     } else if (!options.guessesNothing) {
       while (index < sample.size() - 1
           && sample.get(index).filled == 1
@@ -204,8 +204,11 @@ public final class GridTable implements CellTable {
   private TableBounds askForTable(List<NextTable> tables) {
     List<Choice<TableBounds>> choices = new ArrayList<>();
     RowShape start = header.isEmpty() ? sample.get(0) : header.get(0);
-    TableBounds first = bounds.withLines(start.line(), tables.get(0).firstLine() - 1);
-    choices.add(bounds.tableChoice(start, start.line(), first.lines().last()));
+    choices.add(
+        bounds.tableChoice(
+            start,
+            header.isEmpty() ? bounds.lines().first() : start.line(),
+            tables.get(0).firstLine() - 1));
     for (int i = 0; i < tables.size(); i++) {
       long last = i + 1 < tables.size() ? tables.get(i + 1).firstLine() - 1 : bounds.lines().last();
       choices.add(bounds.tableChoice(tables.get(i).header(), tables.get(i).firstLine(), last));
@@ -273,23 +276,28 @@ public final class GridTable implements CellTable {
 
   /**
    * Returns whether each row begins with a name that has no heading, as R writes it. One field too
-   * many can also come from a separator inside a value, so the names must be quoted and distinct.
+   * many can also come from a separator inside a value, so the names must be distinct, and quoted
+   * unless tabs separate the fields.
    */
   private boolean hasRowNames(List<String> names) {
     List<RowShape> body = body();
+    if (!grid.hasFixedFieldCount()
+        || body.stream().noneMatch(row -> row.raw.usedWidth() > names.size())
+        || body.stream().anyMatch(row -> row.raw.cells().size() != names.size() + 1)
+        || body.stream().map(row -> row.text(0)).distinct().count() < body.size()) {
+      return false;
+    }
+    boolean isQuoted = body.stream().allMatch(row -> isQuoted(row.raw.cell(0)));
     boolean hasRowNames =
-        grid.hasFixedFieldCount()
-            && !body.isEmpty()
-            && body.stream()
-                .allMatch(
-                    row -> row.raw.cells().size() == names.size() + 1 && isQuoted(row.raw.cell(0)))
-            && body.stream().anyMatch(row -> row.raw.usedWidth() > names.size())
-            && body.stream().map(row -> row.text(0)).distinct().count() == body.size()
-            && isQuoted(header.get(0).raw.cell(0))
-            && !HeaderRows.lettersOf(names.get(0)).equals("id")
-            && (body.get(0).text(0).equals("1")
-                || (!LayoutWords.isHeading(names.get(0))
-                    && body.stream().noneMatch(row -> isQuoted(row.raw.cell(1)))));
+        body.get(0).text(0).equals("1")
+            ? isQuoted && !HeaderRows.lettersOf(names.get(0)).equals("id")
+            : (isQuoted || grid.separator() == '\t')
+                && !LayoutWords.isHeading(names.get(0))
+                && body.stream()
+                    .allMatch(
+                        row ->
+                            row.columnsOf(RowShape.Kind.WORD).noneMatch(column -> column == 1)
+                                && (isQuoted || row.kind(0) == RowShape.Kind.WORD));
     if (hasRowNames) {
       console.note(
           "The header has one field fewer than the rows, so the first column is named row_name");

@@ -56,7 +56,11 @@ final class HeaderEvidence {
       return Verdict.HEADER;
     }
     if (hasOnlyNumbers && Arrays.stream(numbers).allMatch(RowShape::isYear) && !hasYearsBelow()) {
-      boolean isSeries = numbers.length > 1 && (isAscending(numbers) || hasEqualSteps(numbers));
+      boolean isSeries =
+          numbers.length > 1
+              && (isAscending(numbers)
+                  || hasEqualSteps(numbers)
+                  || Arrays.stream(numbers).distinct().count() * 2 <= numbers.length);
       boolean isClear =
           numbers.length > 2 || Math.abs(numbers[0] - numbers[numbers.length - 1]) == 1;
       return (isSeries && isClear) || hasHeading || misfits > 0
@@ -141,7 +145,8 @@ final class HeaderEvidence {
     // Programs write the index of their rows without a heading.
     int headerVotes = !row.has(0) && below.rows.stream().allMatch(other -> other.has(0)) ? 1 : 0;
     int dataVotes = 0;
-    for (int column : row.columns().filter(row::has).toArray()) {
+    for (int column :
+        row.columns().filter(c -> row.has(c) && row.kind(c) != Kind.MISSING).toArray()) {
       int vote = vote(column);
       headerVotes += vote > 0 ? 1 : 0;
       dataVotes += vote < 0 ? 1 : 0;
@@ -169,6 +174,21 @@ final class HeaderEvidence {
     }
     String form = formOf(text);
     boolean isCode = form.contains("9") || form.contains("@") || form.contains("/");
+    boolean isAbbreviation =
+        form.equals("A")
+            && values.size() > 2
+            && values.stream()
+                .allMatch(value -> value.length() == text.length() && formOf(value).equals(form));
+    if (isAbbreviation && text.length() > 1) {
+      return isHeading ? 0 : -1;
+    }
+    // "Adams County" ends with a usual heading, but so do the values below it.
+    String ending = text.substring(Math.max(0, text.lastIndexOf(' ')));
+    if (text.contains(" ")
+        && values.stream().filter(value -> value.endsWith(ending)).count() * 2 > values.size()
+        && isHeading) {
+      return 0;
+    }
     if (isCode && share(values, HeaderEvidence::formOf, form) > 0.5) {
       return -1;
     }

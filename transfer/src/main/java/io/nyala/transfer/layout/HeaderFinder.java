@@ -53,6 +53,15 @@ final class HeaderFinder {
     if (verdict != Verdict.HEADER) {
       return decideAboutData(index, verdict);
     }
+    if (row.text(0).startsWith("# ")
+        && !row.hasUsualHeadings()
+        && index + 1 < rows.size()
+        && row.texts().stream()
+            .anyMatch(text -> text.replaceFirst("^# ", "").matches("\\p{L}+ \\p{L}.*"))) {
+      return console.ask(
+          "The comment in " + row.raw.describe() + " may hold the column names",
+          List.of(bounds.headerChoice(row), untitledChoice(rows.get(index + 1))));
+    }
     if (index > 0 && mayBeHeaderInstead(index - 1, row)) {
       return console.ask(
           TWO_CANDIDATES,
@@ -239,7 +248,12 @@ final class HeaderFinder {
                 ? count > 1 || (row.filled > 1 && row.hasUsualHeadings())
                 : count > 1 && areAlike(row, rows.get(i + 1));
       } else {
-        isTable = isHeading && row.filled > 1 && count > (row.headingCount() == row.filled ? 1 : 4);
+        long labels =
+            rows.subList(i + 1, end).stream()
+                .map(RowShape::firstText)
+                .filter(text -> LayoutWords.namesFact(text) || LayoutWords.isHeading(text))
+                .count();
+        isTable = isHeading && row.filled > 1 && count > 1 && labels * 3 < count;
       }
       if (isTable) {
         return row;
@@ -295,7 +309,7 @@ final class HeaderFinder {
               + " looks like the rows below it. Use --header-line "
               + row.line()
               + " to change that");
-      return new TableBounds(bounds.withLines(row.line(), bounds.lines().last()).lines(), 0L, null);
+      return untitledChoice(row).value();
     }
     List<Choice<TableBounds>> choices = new ArrayList<>();
     if (laterHeader != null) {
@@ -306,12 +320,7 @@ final class HeaderFinder {
     }
     if (!above.isEmpty()) {
       RowShape previous = above.get(above.size() - 1);
-      TableBounds data = bounds.withLines(row.line(), bounds.lines().last()).withHeader(0, null);
-      Choice<TableBounds> untitled =
-          new Choice<>(
-              "the data begins there, without column names",
-              "--lines " + data.lines() + " --header-line 0",
-              data);
+      Choice<TableBounds> untitled = untitledChoice(row);
       if (previous.hasValues() && !previous.isFact()) {
         choices.addAll(List.of(bounds.noHeaderChoice(), untitled));
       } else {
@@ -330,6 +339,14 @@ final class HeaderFinder {
                 ? " may be column names or data"
                 : " looks like data, not like column names"),
         choices.stream().distinct().toList());
+  }
+
+  private Choice<TableBounds> untitledChoice(RowShape firstRow) {
+    TableBounds data = bounds.withLines(firstRow.line(), bounds.lines().last()).withHeader(0, null);
+    return new Choice<>(
+        "the data begins in line " + firstRow.line() + ", without column names",
+        "--lines " + data.lines() + " --header-line 0",
+        data);
   }
 
   /** Returns a header that follows the first rows, which are then facts about the file; or null. */

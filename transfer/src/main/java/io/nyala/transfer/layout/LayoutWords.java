@@ -27,35 +27,43 @@ final class LayoutWords {
   private static final List<String> TOTAL_ENDINGS =
       List.of("合计 合計 总计 總計 総計 小计 小計 共计 总数 総数 總數 합계 총계 소계".split(" "));
 
+  private static final Set<String> WORDS_FOR_ALL =
+      words("all overall alle tous ensemble todos tutti 全体 全国 全國 전체 전국");
+
   private static final Set<String> QUALIFIERS_OF_TOTALS =
       words("grand sub sous général general geral genel generale");
 
   private static final Set<String> HEADINGS =
       words(
           """
-          abbreviation account action address age alias amount answer area artist attribute author
-          balance body brand capital category city class code col color colour column comment
-          company content continent cost count country county credit currency customer date day
-          debit definition department desc description destination detail district domain email
-          employee english entity event field file filename first firstname format from fruit gender
-          gene genre group header host id identifier index input iso item job key keyword kind label
-          lang language last lastname lat latitude level link location lon longitude mail manager
-          meaning message model month municipality name no note nr number organisation organization
-          origin output owner parameter parent password path person phone place player position
-          postcode price product property province qty quantity question rank rate ref reference
-          region remark result role score section sector sentence sex size sku source species state
-          status street subject summary surname symbol tag target team term text ticker time
-          timestamp title to topic town translation type unit url user username val value variable
-          version website weight word year zip
-          abteilung adresse anzahl art artikel bemerkung beschreibung betrag bezeichnung datum farbe
-          firma jahr kategorie kunde land menge nachname nummer ort plz preis produkt stadt straße
-          titel typ vorname wert année catégorie commune libellé montant nom pays prix
-          prénom région titre valeur ville apellido año cantidad categoría ciudad codigo código
-          descripcion descripción dirección estado fecha municipio nombre pais país precio producto
-          provincia tipo título valor cidade descrição nome città codice cognome comune descrizione
-          paese bedrag naam omschrijving plaats namn navn nimi imię miasto nazwa nazwisko jméno
-          město název név ad adı şehir nama kota адрес город дата имя код наименование название
-          описание страна тип фамилия όνομα""");
+          abbreviation account acronym action address affiliation age agency alias amount animal
+          answer area artist attribute author balance brand breed business capital category
+          channel citation city class classification code col color colour column comment company
+          condition content continent cost count country county course currency customer date day
+          definition department desc description destination detail disease district division
+          domain drug element email employee entity event example extension facility family
+          feature field file filename firstname format function gender gene genre grade group
+          header host id identifier index industry input institution instrument iso item job
+          journal key keyword kind label lang language lastname lat latitude level link locale
+          location lon longitude mail manufacturer meaning message method model month municipality
+          name nationality note nr number occupation office option organisation organism
+          organization origin output owner parameter parent password path person phone phrase
+          place platform player position postcode price product program project property province
+          publisher qty quantity question rank rate reason ref reference region remark response
+          result role school score section sector sentence sentiment service setting sex site size
+          sku source species state station status store street subject summary supplier surname
+          symbol synonym tag target task team term text ticker time timestamp timezone title topic
+          town translation tweet type unit university url user username val value variable vendor
+          version website weight word year zip abteilung adresse anzahl artikel bemerkung
+          beschreibung betrag bezeichnung datum farbe firma jahr kategorie kunde land menge
+          nachname nummer ort plz preis produkt stadt straße titel typ vorname wert année
+          catégorie commune libellé montant nom pays prix prénom région titre valeur ville
+          apellido año cantidad categoría ciudad codigo código descripcion descripción dirección
+          estado fecha municipio nombre pais país precio producto provincia tipo título valor
+          cidade descrição nome città codice cognome comune descrizione paese bedrag naam
+          omschrijving plaats namn navn nimi imię miasto nazwa nazwisko jméno město název név adı
+          şehir nama kota адрес город дата имя код наименование название описание страна тип
+          фамилия όνομα hersteller modell marke sprache begriff""");
 
   private static final List<String> HEADING_ENDINGS =
       List.of(
@@ -83,7 +91,7 @@ final class LayoutWords {
               + "|Time taken: .*|Completion time: .*");
   private static final Pattern NOTE_START =
       Pattern.compile(
-          "(?isu)```.*|(©|[*#†]+\\h).*|NB[.:].*|(data )?(sources?|notes?|footnotes?|quellen?|hinweise?|fuente"
+          "(?isu)```.*|(©|[*#†]+\\h).*|NB[.:].*|notes|footnotes|fußnoten|(data )?(sources?|notes?|footnotes?|quellen?|hinweise?|fuente"
               + "|fonte|bron|источник|注|资料来源|出典|자료|출처)\\h*[:：].*");
 
   private LayoutWords() {}
@@ -115,6 +123,7 @@ final class LayoutWords {
   static boolean mentionsTotal(String text) {
     List<String> words = wordsOfLabel(text);
     return words.stream().anyMatch(TOTALS::contains)
+        || (!words.isEmpty() && WORDS_FOR_ALL.contains(words.get(0)))
         || TOTAL_ENDINGS.stream().anyMatch(String.join("", words)::endsWith);
   }
 
@@ -133,6 +142,11 @@ final class LayoutWords {
 
   static boolean namesFact(String text) {
     return wordsOfLabel(text).stream().anyMatch(FACTS::contains);
+  }
+
+  /** Returns whether the text labels the last record of a file, which counts the others. */
+  static boolean isTrailer(String text) {
+    return text.matches("(?i)(trailer|trl|footer|eof|end|(row |record )?count|records|rows):?");
   }
 
   static boolean isMissingValue(String text) {

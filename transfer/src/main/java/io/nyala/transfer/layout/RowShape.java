@@ -69,12 +69,23 @@ final class RowShape {
   /** Returns the number in a cell, with either decimal mark; NaN if there is none. */
   static double numberOf(@Nullable Cell cell) {
     for (DecimalMark mark : DecimalMark.values()) {
-      WrittenNumber number = cell == null ? null : WrittenNumber.parse(cell, mark);
+      WrittenNumber number = parseNumber(cell, mark);
       if (number != null) {
         return number.value().doubleValue();
       }
     }
     return Double.NaN;
+  }
+
+  /** Parses a number, which may have a percent sign; returns null if the cell has none. */
+  static @Nullable WrittenNumber parseNumber(@Nullable Cell cell, DecimalMark mark) {
+    if (cell == null) {
+      return null;
+    }
+    String text = cell.text();
+    return WrittenNumber.parse(
+        text.endsWith("%") ? Cell.withoutTypeHint(text.substring(0, text.length() - 1)) : cell,
+        mark);
   }
 
   /** Returns whether the row is a line that is drawn with dashes or similar characters. */

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 record TableBounds(LineRange lines, @Nullable Long headerLine, @Nullable Integer headerRows) {
   TableBounds withLines(long first, long last) {
-    boolean hasHeader = headerLine == null || headerLine == 0 || headerLine >= first;
+    boolean hasHeader =
+        headerLine != null && (headerLine == 0 ? first == lines.first() : headerLine >= first);
     return new TableBounds(new LineRange(first, last), hasHeader ? headerLine : null, headerRows);
   }
 
@@ -25,7 +26,7 @@ record TableBounds(LineRange lines, @Nullable Long headerLine, @Nullable Integer
     return new Choice<>(
         "the column names are in " + row.raw.describe(),
         "--header-line " + row.line(),
-        withHeader(row.line(), headerRows));
+        withHeader(row.line(), 1));
   }
 
   Choice<TableBounds> noHeaderChoice() {

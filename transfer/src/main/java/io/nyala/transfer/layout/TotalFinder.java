@@ -92,7 +92,7 @@ final class TotalFinder {
 
   /** Takes an inner row whose form is like that of the others. */
   void addOrdinary(RawRow row) {
-    if (cellsToExamine > 0) {
+    if (cellsToExamine > 0 || numberColumns.length == 0) {
       add(row, false, false);
     } else if (sumsAllRows) {
       addData(row, new Numbers(row, numberColumns), Label.NONE, false);
@@ -120,7 +120,15 @@ final class TotalFinder {
    */
   boolean add(RawRow row, boolean isLast, boolean isSetOff) {
     if (numberColumns.length == 0) {
-      return false;
+      // Amounts with a unit, and durations, cannot be summed here.
+      boolean isTotal =
+          isLast
+              && labelOf(row) == Label.EXACT
+              && new RowShape(row).texts().stream().anyMatch(text -> text.matches(".{0,4}\\d.*"));
+      if (isTotal) {
+        report(row, Label.EXACT, true, false);
+      }
+      return isTotal;
     }
     Numbers numbers = new Numbers(row, numberColumns);
     Label label = labelOf(row);
@@ -168,7 +176,7 @@ final class TotalFinder {
               addends > 0 || isLast || (isUnusual && !numbers.isEmpty() && !isAboveGroup());
           case MENTION -> addends > 1 || (isUnusual && (addends > 0 || isLast));
           case NONE ->
-              (isUnusual && isLast && addends > 1 && lacksLabel(row))
+              (isUnusual && isLast && addends > 1 && lacksLabel(row) && row.usedWidth() > 1)
                   || bits + (isUnusual && bits > 0 ? BITS_OF_UNUSUAL_FORM : 0)
                       >= (isLast || !totals.isEmpty() ? BITS_FOR_OUTER_ROW : BITS_FOR_INNER_ROW);
         };
@@ -231,7 +239,7 @@ final class TotalFinder {
     }
     if (firstRow == null) {
       firstRow = new Opening(row, numbers, label, new ColumnSums(numberColumns.length));
-    } else if (label == Label.NONE) {
+    } else if (label != Label.EXACT) {
       firstRow.below().add(numbers);
     }
     if (label != Label.NONE) {

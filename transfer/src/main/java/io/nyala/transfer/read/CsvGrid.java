@@ -35,6 +35,9 @@ public final class CsvGrid implements CellGrid {
   private final ReadOptions options;
   private final boolean isQuoteConfirmed;
 
+  /** Whether a line of only separators is a row of NULLs. */
+  private final boolean keepsEmptyRows;
+
   public CsvGrid(InputFile file, TransferFormat format, ReadOptions options) throws IOException {
     this.file = file;
 
@@ -56,6 +59,7 @@ public final class CsvGrid implements CellGrid {
     this.dialect = detected.dialect();
     this.isQuoteConfirmed = detected.isQuoteConfirmed();
     this.options = detected.isHiveText() ? HiveTextFormat.adapt(options) : options;
+    this.keepsEmptyRows = options.guessesNothing && options.extraRows != ReadOptions.ExtraRows.SKIP;
     this.cellRules =
         new CsvCellRules(this.options, file.fileConsole(), quotesEverything(sample, dialect));
     if (detected.isHiveText()) {
@@ -122,7 +126,7 @@ public final class CsvGrid implements CellGrid {
                       + ". Add --no-quotes (quotes are text) or --quote '\"' (they enclose a value)");
         }
         RawRow row = new RawRow(fields.line(), new CsvCells(fields, cellRules), followsBlank);
-        followsBlank = row.firstFilledColumn() < 0;
+        followsBlank = row.firstFilledColumn() < 0 && !(keepsEmptyRows && fields.size() > 1);
         if (!followsBlank && !visitor.test(row)) {
           return;
         }

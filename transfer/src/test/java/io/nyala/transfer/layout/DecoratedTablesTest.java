@@ -200,6 +200,14 @@ class DecoratedTablesTest {
         questions++;
         if (!table.isDecorated || !e.getMessage().contains("Add --")) {
           wrong.add(description + e.getMessage());
+          continue;
+        }
+        // The pasted options must leave no question open.
+        String options = e.getMessage().substring(e.getMessage().lastIndexOf('\n')).strip();
+        try {
+          ImportResult.of(file, ("--separator ; " + options).split(" "));
+        } catch (CommandException again) {
+          wrong.add(description + options + ": " + again.getMessage());
         }
       }
     }

@@ -80,6 +80,10 @@ class TableLayoutTest {
       day,who,ref,text,n / 2024-01-01,a,b,c,1200.17 / 2024-01-02,a,b,c,310.45 / 2024-01-03,a,b,c,95.10 / ,,,,1605.72 => day who ref text n 3
       Gifts,,, / The minister,,May to June, / Date,From,Item,Value / NIL,,, => date from item value 1
       2024-01-31,Rent,7.80 => c1 c2 c3 1
+      Region,Sales,,Costs, / ,2023,2024,2023,2024 / N,1,2,3,4 / S,5,6,7,8 => region sales_2023 sales_2024 costs_2023 costs_2024 2
+      x\ty / g1\t1.5\t2.5 / g2\t3.5\t4.5 => row_name x y 2
+      id,name,n / 1,a,4 / 2,b,9 / 3,, => id name n 3
+      name,n / a,4 / b,9 / / Notes, / 1 The figures are provisional, => name n 2
       film,n / Up,3 / Heat,8 / Total Recall,4 => film n 3
       name,ref,n / a,x,10 / b,y,20 / c,z,35 / Total,,65 => name ref n 3
       id,n / 1,10 / 2,25 / ---,--- / Total,35 / / Source: our shop => id n 2
@@ -112,6 +116,12 @@ class TableLayoutTest {
       day,text,n / 2024-01-01,a,5 / 2024-01-02,b,7 / Average,,6 => --extra-rows skip => day text n 2
       id,n / 1,a / North, / 2,b / 3,c => --extra-rows skip => id n 3
       title,n,m / The man who was late,1,2 / A very long way home,7,5 / / Once upon a time,, => --extra-rows skip => title n m 2
+      AD,Andorra / AE,Emirates / AF,Afghanistan / AG,Antigua => --header-line 0 => c1 c2 4
+      age,m,f / 0-4,5,4 / 5-9,7,8 / All ages,12,12 => --extra-rows skip => age m f 2
+      item,share / a,20% / b,30% / c,50% / Together,100% => --extra-rows skip => item share 3
+      task,took / a,1:30 h / b,2:00 h / Total,3:30 h => --extra-rows skip => task took 2
+      a,b / 1,2 / 3,9 / c,d / 5,6 / 7,8 => --lines 1-3 => a b 2
+      tree,height,, / Ash,tall,, / Elm,low,, / / site,town,staff,area / A,York,4,90 => --lines 1-4 => tree height 2
       Ann,York / Bob,Hull / Cy,York => --header-line 0 => c1 c2 3
       Ann,ann@x.org / Bob,bob.b@y.com => --header-line 0 => c1 c2 2
       Ann,York / Bob,Hull / Cy,Bath => --header-line 1 => ann york 2
@@ -136,7 +146,7 @@ class TableLayoutTest {
       T / name,weight / ,kg / a,4 => --header-line 2 --header-rows 2 => name weight_kg 1
       x,y / a,1,2 / b,3,5 => --row-names => row_name x y 2
       id,n / 1,10 / 2,25 / Total,35 => --keep-line 4 => id n 3
-      1,2 / ---,--- / 1,2 / 3,4 / Total,6 => --no-guess => 1 2 4
+      1,2 / ---,--- / 1,2 / 3,4 / Total,6 / , => --no-guess => 1 2 5
       """)
   void followsTheOptions(String text, String options, String expected) throws IOException {
     assertThat(outline(ImportResult.of(file(text), options.split(" ")))).isEqualTo(expected);

@@ -14,6 +14,7 @@ import org.apache.poi.ss.usermodel.CellStyle;
 import org.apache.poi.ss.usermodel.Row;
 import org.apache.poi.ss.usermodel.Sheet;
 import org.apache.poi.ss.usermodel.Workbook;
+import org.apache.poi.ss.util.CellRangeAddress;
 import org.apache.poi.xssf.usermodel.XSSFWorkbook;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,6 +105,36 @@ class WorkbookImportTest {
               "01067|2024-01-31|2024-01-31 18:00:00|36:00:00|1.234|2.468|12",
               "90210|2024-02-01|2024-02-01 08:00:00|06:00:00|2.000|<null>|13");
       assertThat(result.output()).contains("The sheet 'Orders' is read, and not 'Read me'");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void passesOverNotesAndJoinsMergedHeadings(boolean isBinary) throws IOException {
+    try (Workbook workbook = isBinary ? new HSSFWorkbook() : new XSSFWorkbook()) {
+      Sheet notes = workbook.createSheet("Notes");
+      addRow(notes, 0, "net", "without tax");
+      addRow(notes, 1, "gross", "with tax");
+      Sheet sheet = workbook.createSheet("Figures");
+      addRow(sheet, 0, "Region", "Sales");
+      addRow(sheet, 1, "", "net", "gross", "staff");
+      addRow(sheet, 2, "North", 10, 12, 3);
+      addRow(sheet, 3, "", 20, 24, 4);
+      sheet.getRow(1).getCell(1).setBlank();
+      sheet.getRow(3).getCell(1).setBlank();
+      List.of("B1:B2", "C1:D1", "B3:B4")
+          .forEach(range -> sheet.addMergedRegion(CellRangeAddress.valueOf(range)));
+      Path file = save(workbook);
+
+      ImportResult result = ImportResult.of(file);
+      assertThat(result.columns())
+          .containsExactly(
+              "region string", "sales_net bigint", "sales_gross bigint", "staff bigint");
+      assertThat(result.output()).contains("and not 'Notes'", "--fill-merged-cells");
+      assertThat(ImportResult.of(file, "--fill-merged-cells").rows())
+          .containsExactly("North|10|12|3", "North|20|24|4");
+      assertThatThrownBy(() -> ImportResult.of(file, "--no-guess"))
+          .hasMessageEndingWith("--sheet 'Figures'");
     }
   }
 

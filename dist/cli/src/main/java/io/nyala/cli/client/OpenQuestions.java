@@ -1,6 +1,7 @@
 package io.nyala.cli.client;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -83,13 +84,13 @@ final class OpenQuestions {
       lines.add(
           "Nothing was imported. Options apply to all files, so import these files separately. If"
               + " the first answers are right, add:");
-      optionsByFile.forEach((file, options) -> lines.add("  " + file + String.join(" ", options)));
+      optionsByFile.forEach((file, options) -> lines.add("  " + file + toCommandLine(options)));
     } else {
       lines.add(
           "Nothing was imported. If the first "
               + (questions.size() == 1 ? "answer is" : "answers are")
               + " right, add:");
-      lines.add("  " + String.join(" ", new LinkedHashSet<>(questions.values())));
+      lines.add("  " + toCommandLine(questions.values()));
     }
     return new CommandException(lines);
   }
@@ -115,5 +116,19 @@ final class OpenQuestions {
       }
     }
     return false;
+  }
+
+  /** Joins options. A later choice of lines narrows an earlier one, and replaces it. */
+  private static String toCommandLine(Collection<String> options) {
+    Set<String> kept = new LinkedHashSet<>();
+    for (String option : options) {
+      if (option.startsWith("--lines ")) {
+        kept.removeIf(earlier -> earlier.startsWith("--lines "));
+        kept.addAll(List.of(option.split(" (?=--)")));
+      } else {
+        kept.add(option);
+      }
+    }
+    return String.join(" ", kept);
   }
 }
