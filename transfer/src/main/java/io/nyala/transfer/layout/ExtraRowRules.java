@@ -76,6 +76,9 @@ final class ExtraRowRules {
   /** A row that begins another table if data follows it. */
   private @Nullable RowShape possibleHeader;
 
+  /** Whether that row alone shows that it is a header. Otherwise the next row must differ too. */
+  private boolean isHeaderClear;
+
   private long lineOfLastTitle;
   private long dataRowCount;
   private boolean followsRule;
@@ -139,7 +142,9 @@ final class ExtraRowRules {
     int filled = row.filledCellCount();
     if (header != null
         && filled > 1
-        && (new RowShape(row).hasValues() || header.hasUsualHeadings())) {
+        && (isHeaderClear
+            ? new RowShape(row).hasValues() || header.hasUsualHeadings()
+            : hasValueAmongWords(new RowShape(row)))) {
       nextTables.add(new NextTable(lineOfLastTitle > 0 ? lineOfLastTitle : header.line(), header));
       lineOfLastTitle = 0;
     }
@@ -152,7 +157,16 @@ final class ExtraRowRules {
         && (isSetOff
             || (dataRowCount < MAX_DESCRIBED_ROWS && beginsWithLetter(row, firstValueColumn)))) {
       RowShape shape = new RowShape(row);
-      possibleHeader = beginsTable(shape, isSetOff) ? shape : null;
+      isHeaderClear = beginsTable(shape, isSetOff);
+      possibleHeader =
+          isHeaderClear
+                  || (isSetOff
+                      && !shape.hasValues()
+                      && !shape.isFact()
+                      && !headerTexts.contains(textsOf(shape))
+                      && !keptLines.contains(row.line()))
+              ? shape
+              : null;
     }
     lineOfLastTitle = possibleHeader == null ? 0 : lineOfLastTitle;
   }
@@ -160,6 +174,12 @@ final class ExtraRowRules {
   private static boolean beginsWithLetter(RawRow row, int column) {
     Cell cell = column < 0 ? null : row.cell(column);
     return cell != null && !cell.text().isEmpty() && Character.isLetter(cell.text().charAt(0));
+  }
+
+  private boolean hasValueAmongWords(RowShape row) {
+    return row.columns()
+            .anyMatch(column -> row.kind(column).isValue() && !shapes.kind(column).isValue())
+        && shapes.hasUnusualGap(row);
   }
 
   private boolean beginsTable(RowShape row, boolean isSetOff) {

@@ -120,6 +120,7 @@ class TableLayoutTest {
       age,m,f / 0-4,5,4 / 5-9,7,8 / All ages,12,12 => --extra-rows skip => age m f 2
       item,share / a,20% / b,30% / c,50% / Together,100% => --extra-rows skip => item share 3
       task,took / a,1:30 h / b,2:00 h / Total,3:30 h => --extra-rows skip => task took 2
+      a,b,n / x,y,2 / p,q,9 / / gate,opened, / N,2020-01-31, => --lines 1-4 => a b n 2
       a,b / 1,2 / 3,9 / c,d / 5,6 / 7,8 => --lines 1-3 => a b 2
       tree,height,, / Ash,tall,, / Elm,low,, / / site,town,staff,area / A,York,4,90 => --lines 1-4 => tree height 2
       Ann,York / Bob,Hull / Cy,York => --header-line 0 => c1 c2 3
