@@ -32,7 +32,7 @@ import javax.net.ssl.SSLParameters;
  */
 public final class ServerTls {
   private static final List<String> KNOWN_LISTENER_NAMES =
-      List.of("thrift", "thrift-http", "status", "internal");
+      List.of("thrift", "thrift-http", "flight", "status", "internal");
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
   /** Accepted cipher suites, all with forward secrecy and authenticated encryption. */

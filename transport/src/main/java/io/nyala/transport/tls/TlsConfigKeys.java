@@ -22,9 +22,9 @@ public final class TlsConfigKeys {
   public static final ConfigKey<String> LISTENERS =
       ConfigKey.string(
           "nyala.tls.listeners",
-          "thrift,thrift-http,status",
+          "thrift,thrift-http,flight,status",
           "Comma-separated list of the ports that require TLS (1.2 or 1.3) if"
-              + " nyala.tls.keystore is set. Valid names: thrift, thrift-http, status, internal."
+              + " nyala.tls.keystore is set. Valid names: thrift, thrift-http, flight, status, internal."
               + " The internal port is the executors' port and supports only TLS 1.3. List it"
               + " either on all coordinators and executors, or on none.");
 

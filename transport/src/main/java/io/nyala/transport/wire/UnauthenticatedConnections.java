@@ -6,6 +6,8 @@ import io.netty.channel.socket.SocketChannel;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +29,9 @@ public final class UnauthenticatedConnections {
   @GuardedBy("this")
   private final Map<SocketChannel, InetAddress> addressesByConnection = new LinkedHashMap<>();
 
+  @GuardedBy("this")
+  private long nextWarningNanos = System.nanoTime();
+
   /**
    * Creates a tracker that allows {@code limit} unauthenticated connections. At most half of them
    * may come from one address.
@@ -38,6 +43,11 @@ public final class UnauthenticatedConnections {
 
   /** Adds a newly accepted connection. It is removed when it authenticates or closes. */
   public void onOpened(SocketChannel channel) {
+    onOpened(channel, Channel::close);
+  }
+
+  /** Like {@link #onOpened(SocketChannel)}, with the way to close a connection over the limit. */
+  public void onOpened(SocketChannel channel, Consumer<Channel> closer) {
     InetAddress address = channel.remoteAddress().getAddress();
     SocketChannel connectionToClose;
     synchronized (this) {
@@ -51,11 +61,23 @@ public final class UnauthenticatedConnections {
     // connection, so it is reused here.
     channel.closeFuture().addListener(closed -> onAuthenticated(channel));
     if (connectionToClose != null) {
-      LOG.warn(
-          "closing the connection from {}: too many connections are waiting for authentication",
-          connectionToClose.remoteAddress());
-      connectionToClose.close();
+      if (isWarningDue()) {
+        LOG.warn(
+            "closing the connection from {}: too many connections are waiting for authentication",
+            connectionToClose.remoteAddress());
+      }
+      closer.accept(connectionToClose);
     }
+  }
+
+  /** Allows one warning a second, because anybody can open connections. */
+  private synchronized boolean isWarningDue() {
+    long now = System.nanoTime();
+    if (now - nextWarningNanos < 0) {
+      return false;
+    }
+    nextWarningNanos = now + TimeUnit.SECONDS.toNanos(1);
+    return true;
   }
 
   @GuardedBy("this")

@@ -35,9 +35,11 @@ public final class DelegationTokenConfigKeys {
       ConfigKey.string(
           "nyala.delegation.token.key.file",
           "",
-          "File with the key that signs delegation tokens: 64 hex digits, readable by its owner"
+          "File with the key that signs delegation tokens and the tokens of Arrow Flight SQL:"
+              + " 64 hex digits, readable by its owner"
               + " only, the same on all coordinators. Never copy it to an executor, because the"
-              + " key allows a login as any user. Required if delegation tokens are enabled.");
+              + " key allows a login as any user. Required if delegation tokens are enabled."
+              + " Without it, a Flight token holds only on the coordinator that issued it, until that restarts.");
 
   public static final ConfigKey<Integer> MAX_TOKENS_PER_USER =
       ConfigKey.integer(

@@ -4,15 +4,19 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.Sha256;
 import io.nyala.spi.security.UserIdentity;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Base64;
 import java.util.OptionalLong;
 import javax.crypto.SecretKey;
 import org.apache.hadoop.io.Text;
+import org.apache.hadoop.io.WritableUtils;
 import org.apache.hadoop.security.token.Token;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -206,16 +210,30 @@ public final class DelegationTokens {
    * that this service issued the token.
    */
   private byte[] verifyAndGetIdentifier(String text) {
-    Token<TokenIdentifier> token = new Token<>();
+    byte[] identifier;
+    byte[] secret;
+    // Hadoop's decoder allocates each field with the length that the client claims.
     try {
-      token.decodeFromUrlString(text);
+      DataInputStream in =
+          new DataInputStream(
+              new ByteArrayInputStream(Base64.getUrlDecoder().decode(text.strip())));
+      identifier = readField(in);
+      secret = readField(in);
+      var unusedKind = readField(in);
+      var unusedService = readField(in);
     } catch (IOException | RuntimeException e) {
       throw invalidTokenError();
     }
-    if (!MessageDigest.isEqual(token.getPassword(), Sha256.hmac(macKey, token.getIdentifier()))) {
+    if (!MessageDigest.isEqual(secret, Sha256.hmac(macKey, identifier))) {
       throw invalidTokenError();
     }
-    return token.getIdentifier();
+    return identifier;
+  }
+
+  private static byte[] readField(DataInputStream in) throws IOException {
+    byte[] field = new byte[WritableUtils.readVIntInRange(in, 0, in.available())];
+    in.readFully(field);
+    return field;
   }
 
   private TokenIdentifier parseAndRequireUnexpired(byte[] bytes) {

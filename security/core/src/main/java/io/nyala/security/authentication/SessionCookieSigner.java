@@ -16,8 +16,9 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Issues and verifies signed, short-lived cookies that prove a previous login. A cookie contains
- * the identity, the expiry and optionally the client's address, signed with an HMAC. The signing
- * key is random and kept only in memory, so a restart invalidates all cookies. Thread-safe.
+ * the identity, the expiry and optionally the client's address, signed with an HMAC. Unless it is
+ * given, the signing key is random and kept only in memory, so a restart invalidates all cookies.
+ * Thread-safe.
  */
 public final class SessionCookieSigner {
   private static final String ALGORITHM = "HmacSHA256";
@@ -29,12 +30,23 @@ public final class SessionCookieSigner {
   /** The signed content of revoked cookies that have not expired yet. */
   private final Set<String> revoked = ConcurrentHashMap.newKeySet();
 
+  /** The content of a cookie with a valid signature. */
+  record SignedText(String text, Instant expiresAt) {}
+
   public SessionCookieSigner(Duration lifetime, InstantSource clock) {
-    byte[] random = new byte[32];
-    new SecureRandom().nextBytes(random);
-    this.key = new SecretKeySpec(random, ALGORITHM);
+    this(randomKey(), lifetime, clock);
+  }
+
+  SessionCookieSigner(byte[] key, Duration lifetime, InstantSource clock) {
+    this.key = new SecretKeySpec(key, ALGORITHM);
     this.lifetime = lifetime;
     this.clock = clock;
+  }
+
+  private static byte[] randomKey() {
+    byte[] random = new byte[32];
+    new SecureRandom().nextBytes(random);
+    return random;
   }
 
   /**
@@ -69,6 +81,10 @@ public final class SessionCookieSigner {
         (credentialsExpiry.isBefore(end) ? credentialsExpiry : end).toEpochMilli()
             + ":"
             + principal;
+    return sign(content);
+  }
+
+  private String sign(String content) {
     return encode(content.getBytes(StandardCharsets.UTF_8)) + "." + encode(computeMac(content));
   }
 
@@ -77,19 +93,30 @@ public final class SessionCookieSigner {
    * expired. If {@link #issue(String)} created the cookie, this text is the principal.
    */
   public Optional<String> verify(String cookie) {
+    return readSigned(cookie)
+        .filter(signed -> clock.instant().isBefore(signed.expiresAt()))
+        .map(SignedText::text);
+  }
+
+  /** Returns the content of a cookie even if it has expired; empty if it is forged or revoked. */
+  Optional<SignedText> readSigned(String cookie) {
     try {
       int dot = cookie.indexOf('.');
       if (dot < 0) {
         return Optional.empty();
       }
       String content = new String(decode(cookie.substring(0, dot)), StandardCharsets.UTF_8);
-      if (!MessageDigest.isEqual(computeMac(content), decode(cookie.substring(dot + 1)))) {
+      if (!MessageDigest.isEqual(
+              sign(content).getBytes(StandardCharsets.UTF_8),
+              cookie.getBytes(StandardCharsets.UTF_8))
+          || revoked.contains(content)) {
         return Optional.empty();
       }
       int colon = content.indexOf(':');
-      return !isExpired(content) && !revoked.contains(content)
-          ? Optional.of(content.substring(colon + 1))
-          : Optional.empty();
+      return Optional.of(
+          new SignedText(
+              content.substring(colon + 1),
+              Instant.ofEpochMilli(Long.parseLong(content.substring(0, colon)))));
     } catch (IllegalArgumentException malformed) {
       return Optional.empty();
     }

@@ -12,6 +12,7 @@ import io.nyala.security.SecurityKeys;
 import io.nyala.security.authentication.DelegationTokenConfigKeys;
 import io.nyala.security.authentication.JwtConfigKeys;
 import io.nyala.security.authentication.LdapKeys;
+import io.nyala.server.flight.FlightKeys;
 import io.nyala.server.history.HistoryConfig;
 import io.nyala.server.http.HttpKeys;
 import io.nyala.server.ingest.IngestConfig;
@@ -65,6 +66,7 @@ final class KnownKeys {
           section("Several coordinators", orderedSet(COORDINATOR), ClusterKeys.COORDINATOR_KEYS),
           section("Clients", orderedSet(COORDINATOR), CoordinatorKeys.KEYS),
           section("Clients over HTTP", orderedSet(COORDINATOR), ThriftHttpKeys.KEYS),
+          section("Arrow Flight SQL", orderedSet(COORDINATOR), FlightKeys.KEYS),
           section("Ingesting rows over HTTP", orderedSet(COORDINATOR), IngestConfig.KEYS),
           section("Password authentication (LDAP)", COORDINATOR_AND_POLICY_ADMIN, LdapKeys.KEYS),
           section("Token authentication (JWT)", orderedSet(COORDINATOR), JwtConfigKeys.KEYS),
@@ -120,6 +122,7 @@ final class KnownKeys {
           "nyala.thrift.zookeeper.namespace",
           "nyala.thrift.http.port",
           "nyala.thrift.ldap.port",
+          "nyala.flight.port",
           "nyala.ldap.url",
           "nyala.ldap.user.base",
           "nyala.tls.keystore",

@@ -1,0 +1,62 @@
+package io.nyala.server.flight;
+
+import io.grpc.Context;
+import io.nyala.security.identity.AuthenticatedName;
+import io.nyala.spi.security.UserIdentity;
+import java.time.Instant;
+import org.apache.arrow.flight.CallHeaders;
+import org.apache.arrow.flight.CallStatus;
+import org.apache.arrow.flight.FlightProducer.CallContext;
+import org.apache.arrow.flight.FlightServerMiddleware;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The authenticated caller of one Flight call. A call reaches the producer only if it has one.
+ *
+ * @param identity the user with current groups and the client's address; under impersonation, the
+ *     impersonated user
+ * @param authority the mechanism that checked the user's credentials. Our own token has the
+ *     authority of the login that obtained it
+ * @param loginId identifies one login of one user. It is not secret. Clients that share a token
+ *     have the same id
+ * @param connectionId identifies the TCP connection within this process
+ * @param expiresAt when the credentials of the call expire
+ */
+public record FlightCaller(
+    UserIdentity identity,
+    AuthenticatedName.Authority authority,
+    String loginId,
+    long connectionId,
+    Instant expiresAt)
+    implements FlightServerMiddleware {
+  static final Key<FlightCaller> KEY = Key.of("nyala-caller");
+  static final Context.Key<FlightCaller> CURRENT = Context.key("nyala-caller");
+
+  /** Returns the caller. Call it on the thread on which the producer's method was called. */
+  public static FlightCaller of(CallContext context) {
+    return required(context.getMiddleware(KEY));
+  }
+
+  /** Returns the caller of the call for which gRPC runs this thread, as in a middleware. */
+  public static FlightCaller current() {
+    return required(CURRENT.get());
+  }
+
+  private static FlightCaller required(@Nullable FlightCaller caller) {
+    if (caller == null) {
+      throw CallStatus.UNAUTHENTICATED
+          .withDescription("The call has no login.")
+          .toRuntimeException();
+    }
+    return caller;
+  }
+
+  @Override
+  public void onBeforeSendingHeaders(CallHeaders outgoingHeaders) {}
+
+  @Override
+  public void onCallCompleted(CallStatus status) {}
+
+  @Override
+  public void onCallErrored(Throwable failure) {}
+}

@@ -1,0 +1,208 @@
+package io.nyala.server.flight;
+
+import com.google.common.io.Closeables;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An admitted call. It answers with the bearer token, reserves memory for each message before gRPC
+ * copies it, and checks each request before Arrow parses it. If either fails, the client gets the
+ * reason, and the producer sees a cancelled call. Thread-safe.
+ */
+final class GuardedCall extends SimpleForwardingServerCall<InputStream, InputStream> {
+  private static final Logger LOG = LoggerFactory.getLogger(GuardedCall.class);
+
+  /** A call is ready for its next message while fewer bytes than this are unsent. */
+  private static final int READY_THRESHOLD_BYTES = 1 << 20;
+
+  private final CallResources resources;
+  private final String token;
+  private volatile boolean isAborted;
+
+  @GuardedBy("this")
+  private boolean hasSentToken;
+
+  @GuardedBy("this")
+  private boolean isClosed;
+
+  /** An upper bound of the bytes that gRPC holds. */
+  @GuardedBy("this")
+  private long unsentBytes;
+
+  @GuardedBy("this")
+  private long reservedBytes;
+
+  GuardedCall(ServerCall<InputStream, InputStream> call, CallResources resources, String token) {
+    super(call);
+    this.resources = resources;
+    this.token = token;
+  }
+
+  /** Starts the method. The listener returns the call's permit when the call has ended. */
+  ServerCall.Listener<InputStream> start(
+      ServerCallHandler<InputStream, InputStream> handler, Metadata headers) {
+    setOnReadyThreshold(READY_THRESHOLD_BYTES);
+    return new Requests(handler, headers);
+  }
+
+  @Override
+  public synchronized void sendHeaders(Metadata headers) {
+    if (!isClosed) {
+      super.sendHeaders(withToken(headers));
+    }
+  }
+
+  @Override
+  public synchronized void sendMessage(InputStream message) {
+    if (!isClosed && !tryReserve(sizeOf(message))) {
+      abort(CallResources.OUT_OF_MEMORY);
+    }
+    if (isClosed) {
+      Closeables.closeQuietly(message);
+    } else {
+      super.sendMessage(message);
+    }
+  }
+
+  private static int sizeOf(InputStream message) {
+    try {
+      return message.available();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @GuardedBy("this")
+  private boolean tryReserve(int bytes) {
+    unsentBytes = (isReady() ? Math.min(unsentBytes, READY_THRESHOLD_BYTES) : unsentBytes) + bytes;
+    if (unsentBytes > reservedBytes) {
+      if (!resources.tryReserve(unsentBytes - reservedBytes)) {
+        return false;
+      }
+      reservedBytes = unsentBytes;
+    }
+    return true;
+  }
+
+  @Override
+  public synchronized void close(Status status, Metadata trailers) {
+    if (!isClosed) {
+      isClosed = true;
+      super.close(status, withToken(trailers));
+    }
+  }
+
+  @GuardedBy("this")
+  private Metadata withToken(Metadata metadata) {
+    if (!hasSentToken) {
+      hasSentToken = true;
+      metadata.put(CallGate.AUTHORIZATION, "Bearer " + token);
+    }
+    return metadata;
+  }
+
+  private synchronized void abort(Status status) {
+    isAborted |= !isClosed;
+    close(status, new Metadata());
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return isAborted || super.isCancelled();
+  }
+
+  /** Passes the events of the call to the method. gRPC calls one method at a time. */
+  private final class Requests extends ServerCall.Listener<InputStream> {
+    private final ServerCallHandler<InputStream, InputStream> handler;
+    private final Metadata headers;
+    private final RequestCheck check;
+
+    /** Null until an upload has its first message, for which Arrow would wait without end. */
+    private ServerCall.@Nullable Listener<InputStream> method;
+
+    Requests(ServerCallHandler<InputStream, InputStream> handler, Metadata headers) {
+      this.handler = handler;
+      this.headers = headers;
+      this.check = new RequestCheck(GuardedCall.this);
+      if (RequestCheck.isUpload(GuardedCall.this)) {
+        request(1);
+      } else {
+        method = handler.startCall(GuardedCall.this, headers);
+      }
+    }
+
+    @Override
+    public void onMessage(InputStream message) {
+      if (isAborted) {
+        return;
+      }
+      try {
+        byte[] bytes = message.readAllBytes();
+        check.accept(bytes);
+        if (method == null) {
+          // If the schema beside it were invalid, Arrow would never deliver the descriptor.
+          byte[] descriptor = RequestCheck.descriptorOf(bytes);
+          method = handler.startCall(GuardedCall.this, headers);
+          method.onMessage(new ByteArrayInputStream(descriptor));
+        }
+        method.onMessage(new ByteArrayInputStream(bytes));
+      } catch (RequestCheck.RefusedRequestException e) {
+        abort(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
+      } catch (IOException | RuntimeException e) {
+        LOG.debug("a Flight request cannot be read", e);
+        abort(
+            Status.INVALID_ARGUMENT.withDescription(
+                "The request is not a valid message of Arrow Flight."));
+      }
+    }
+
+    @Override
+    public void onHalfClose() {
+      if (method == null) {
+        abort(Status.INVALID_ARGUMENT.withDescription("The upload has no message."));
+      } else if (!isAborted) {
+        method.onHalfClose();
+      }
+    }
+
+    @Override
+    public void onReady() {
+      if (method != null && !isAborted) {
+        method.onReady();
+      }
+    }
+
+    @Override
+    public void onCancel() {
+      end(true);
+    }
+
+    @Override
+    public void onComplete() {
+      end(isAborted);
+    }
+
+    private void end(boolean isCancelled) {
+      try {
+        if (method != null && isCancelled) {
+          method.onCancel();
+        } else if (method != null) {
+          method.onComplete();
+        }
+      } finally {
+        resources.release();
+      }
+    }
+  }
+}
