@@ -49,7 +49,7 @@ public final class ArrowResultEncoder {
   private final BatchMeasurement measurement;
   private final Deque<RowRange> unmeasuredRows = new ArrayDeque<>();
   private final List<RowRange> nextRows = new ArrayList<>();
-  private @Nullable BatchBody nextBody;
+  private @Nullable RecordBatchBody nextBody;
 
   public ArrowResultEncoder(ResultSchema result, TimestampUnit unit) {
     this(result, unit, MAX_BATCH_BYTES);
@@ -103,7 +103,7 @@ public final class ArrowResultEncoder {
    * @throws NyalaException if a value has no Arrow form; the encoder is unusable afterwards
    */
   public int writeNextBatch(VectorSchemaRoot root, BufferAllocator allocator) {
-    BatchBody body = measureNextBatch();
+    RecordBatchBody body = measureNextBatch();
     root.clear();
     int rowCount = 0;
     try (ArrowBuf block = allocator.buffer(body.size())) {
@@ -125,7 +125,7 @@ public final class ArrowResultEncoder {
     return rowCount;
   }
 
-  private BatchBody measureNextBatch() {
+  private RecordBatchBody measureNextBatch() {
     if (nextBody == null) {
       measurement.clear();
       boolean isFull = false;
@@ -143,7 +143,7 @@ public final class ArrowResultEncoder {
           unmeasuredRows.addFirst(new RowRange(rows.views, end, rows.to));
         }
       }
-      nextBody = new BatchBody(allLayouts, measurement);
+      nextBody = new RecordBatchBody(allLayouts, measurement);
     }
     return nextBody;
   }

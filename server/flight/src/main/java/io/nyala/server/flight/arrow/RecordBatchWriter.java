@@ -2,7 +2,7 @@ package io.nyala.server.flight.arrow;
 
 import io.nyala.semantics.value.Utf8;
 import io.nyala.semantics.vector.VectorView;
-import io.nyala.server.flight.arrow.BatchBody.ColumnBuffers;
+import io.nyala.server.flight.arrow.RecordBatchBody.ColumnBuffers;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -24,14 +24,14 @@ final class RecordBatchWriter extends ValueTraversal {
   private static final int NANOS_PER_MICRO = 1000;
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-  private final BatchBody body;
+  private final RecordBatchBody body;
   private final BatchMeasurement measurement;
   private final ByteBuffer block;
   private final TimestampUnit unit;
 
   /** Takes a little-endian block of zeros. */
   RecordBatchWriter(
-      BatchBody body, BatchMeasurement measurement, ByteBuffer block, TimestampUnit unit) {
+      RecordBatchBody body, BatchMeasurement measurement, ByteBuffer block, TimestampUnit unit) {
     this.body = body;
     this.measurement = measurement;
     this.block = block;

@@ -9,7 +9,7 @@ import org.apache.arrow.vector.ipc.message.ArrowFieldNode;
 import org.apache.arrow.vector.ipc.message.ArrowRecordBatch;
 
 /** Places all buffers of one record batch in one block of memory, in the order of Arrow's IPC. */
-final class BatchBody {
+final class RecordBatchBody {
   /** The buffers of one layout as offsets into the block, and how far they are filled. */
   static final class ColumnBuffers {
     int validity;
@@ -35,7 +35,7 @@ final class BatchBody {
   private int size;
 
   /** Takes all layouts of a result in depth-first order. */
-  BatchBody(List<ColumnLayout> layouts, BatchMeasurement measurement) {
+  RecordBatchBody(List<ColumnLayout> layouts, BatchMeasurement measurement) {
     this.layouts = layouts;
     this.measurement = measurement;
     this.columns = new ColumnBuffers[layouts.size()];
