@@ -1,5 +1,6 @@
 package io.nyala.transfer.detect;
 
+import io.nyala.transfer.plain.PlainTexts;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.ColumnRules;
@@ -9,10 +10,25 @@ import io.nyala.transfer.value.WrittenDate;
 import io.nyala.transfer.value.WrittenNumber;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the statistics of one column from which its type is inferred. Uses constant memory. */
+/**
+ * Collects the statistics of one column from which its type is inferred. Uses constant memory. In a
+ * large CSV file, {@link ShapeCounter} adds most cells in groups of the same shape.
+ */
 final class ColumnProfile {
+  /** The number of cells after which a column of words is known to be text. */
+  private static final int SAMPLE_CELLS = 1000;
+
+  /** A text such as "unknown" is no evidence of other words, however often it is repeated. */
+  private static final int MAX_PLACEHOLDER_LENGTH = 7;
+
+  final ShapeCounter plainCells = new ShapeCounter(this);
+
+  /** The texts that {@code --null} and {@code --null-in} turn into NULL. */
+  final PlainTexts nullTexts;
+
   final NumberProfile numbersWithPoint = new NumberProfile();
   final NumberProfile numbersWithComma = new NumberProfile();
   final DateProfile dates = new DateProfile();
@@ -76,14 +92,48 @@ final class ColumnProfile {
   /** The first cell that {@code --null} has made NULL. */
   @Nullable ExampleValue firstDeclaredNull;
 
+  private int sampledCells;
+
+  /** The number of sampled values that are no numbers, dates or booleans in any notation. */
+  private int sampledWords;
+
+  private @Nullable String firstWord;
+  private boolean hasRealWords;
+  private boolean isText;
+
   ColumnProfile(ColumnRules rules, ReadOptions options) {
+    this.nullTexts =
+        new PlainTexts(Stream.concat(options.nullTexts.stream(), rules.nullTexts().stream()));
     this.rules = rules;
     this.options = options;
   }
 
+  /** Returns whether so many cells have been added that {@link #isText} is decided. */
+  boolean hasSample() {
+    return sampledCells == SAMPLE_CELLS;
+  }
+
+  /**
+   * Returns whether most of the first values are words. No later value can change the type then, so
+   * later values are not parsed.
+   */
+  boolean isText() {
+    return isText;
+  }
+
   void add(long line, Cell cell) {
+    add(line, cell, 1);
+    if (!hasSample() && ++sampledCells == SAMPLE_CELLS) {
+      isText =
+          hasRealWords && 3L * sampledWords >= 2 * valueCount && sampledWords >= SAMPLE_CELLS / 20;
+    }
+  }
+
+  /** Adds a cell that stands for so many cells of its shape. */
+  void add(long line, Cell cell, long times) {
     isEmpty = false;
     if (options.guessesNothing
+        && !isText
         && firstNotPlain == null
         && !(options.isHiveText && cell.text().isEmpty())
         && !PlainNotation.accepts(cell, rules, options)) {
@@ -96,14 +146,21 @@ final class ColumnProfile {
               : ExampleValue.keepFirst(firstNullWord, line, cell);
       return;
     }
-    valueCount++;
+    valueCount += times;
     firstValue = ExampleValue.keepFirst(firstValue, line, cell);
-    quotedCount += cell.kind() == Cell.Kind.TEXT || cell.kind() == Cell.Kind.QUOTED ? 1 : 0;
+    quotedCount += cell.kind() == Cell.Kind.TEXT || cell.kind() == Cell.Kind.QUOTED ? times : 0;
     hasMarkedText |= cell.kind() == Cell.Kind.TEXT;
-    nestedCount += cell.kind() == Cell.Kind.NESTED ? 1 : 0;
+    nestedCount += cell.kind() == Cell.Kind.NESTED ? times : 0;
+    if (!isText) {
+      parse(line, cell, times);
+    }
+  }
+
+  private void parse(long line, Cell cell, long times) {
     String text = cell.strippedText();
-    if (CellClassifier.isBoolean(text)) {
-      booleanCount++;
+    boolean isBoolean = CellClassifier.isBoolean(text);
+    if (isBoolean) {
+      booleanCount += times;
     } else {
       firstNonBoolean = ExampleValue.keepFirst(firstNonBoolean, line, cell);
     }
@@ -111,21 +168,40 @@ final class ColumnProfile {
     boolean isSameWithComma =
         cell.kind() == Cell.Kind.NUMBER || text.chars().allMatch(c -> c >= '0' && c <= '9');
     WrittenNumber comma = isSameWithComma ? point : WrittenNumber.parse(cell, DecimalMark.COMMA);
-    numbersWithPoint.add(line, cell, point);
-    numbersWithComma.add(line, cell, comma);
+    numbersWithPoint.add(line, cell, point, times);
+    numbersWithComma.add(line, cell, comma, times);
     if (point != null && isSameWithComma) {
       hasInteger |= point.value().signum() != 0;
     } else if (point != null || comma != null) {
-      addNumberWithMarks(line, cell, point, comma);
+      addNumberWithMarks(line, cell, point, comma, times);
     }
-    dates.add(line, cell, point == null && comma == null ? WrittenDate.parse(text) : null);
+    boolean isNumber = point != null || comma != null;
+    WrittenDate date = isNumber ? null : WrittenDate.parse(text);
+    dates.add(line, cell, date, times);
+    WrittenDate patternDate = null;
     if (!rules.datePatterns().isEmpty()) {
-      patternDates.add(line, cell, DatePattern.parse(rules.datePatterns(), text));
+      patternDate = DatePattern.parse(rules.datePatterns(), text);
+      patternDates.add(line, cell, patternDate, times);
+    }
+    if (!hasSample() && !isBoolean && !isNumber && date == null && patternDate == null) {
+      sampleIfWord(text);
+    }
+  }
+
+  private void sampleIfWord(String text) {
+    if (WrittenNumber.parseNanOrInfinity(text) == null && WrittenDate.parseCompact(text) == null) {
+      sampledWords++;
+      firstWord = firstWord == null ? text : firstWord;
+      hasRealWords |= text.length() > MAX_PLACEHOLDER_LENGTH || !text.equals(firstWord);
     }
   }
 
   private void addNumberWithMarks(
-      long line, Cell cell, @Nullable WrittenNumber point, @Nullable WrittenNumber comma) {
+      long line,
+      Cell cell,
+      @Nullable WrittenNumber point,
+      @Nullable WrittenNumber comma,
+      long times) {
     String text = cell.strippedText();
     if (firstDecoratedNumber == null
         && (point == null || !text.equals(point.value().toPlainString()))) {
@@ -138,7 +214,7 @@ final class ColumnProfile {
       evidence(point != null ? DecimalMark.POINT : DecimalMark.COMMA).add(text);
     } else if (point.value().compareTo(comma.value()) != 0) {
       firstAmbiguousNumber = ExampleValue.keepFirst(firstAmbiguousNumber, line, cell);
-      ambiguousCount++;
+      ambiguousCount += times;
       hasAmbiguousPoint |= point.value().scale() > 0;
       hasAmbiguousComma |= comma.value().scale() > 0;
     } else {

@@ -37,16 +37,16 @@ final class DateProfile {
   boolean hasAmbiguousForm;
 
   /**
-   * Adds a value.
+   * Adds a value that occurs so many times.
    *
    * @param date null if the cell does not have the form of a date
    */
-  void add(long line, Cell cell, @Nullable WrittenDate date) {
+  void add(long line, Cell cell, @Nullable WrittenDate date, long times) {
     if (date == null) {
       firstNonDate = ExampleValue.keepFirst(firstNonDate, line, cell);
       return;
     }
-    dateCount++;
+    dateCount += times;
     boolean exists = false;
     for (DateOrder order : DateOrder.values()) {
       if (date.toDate(order, WrittenDate.LEAP_CENTURY) == null) {

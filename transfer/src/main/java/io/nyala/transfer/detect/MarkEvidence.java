@@ -11,7 +11,7 @@ final class MarkEvidence {
   private static final Pattern PAIR = Pattern.compile("(0|[1-9]\\d{0,8})[.,](0|[1-9]\\d{0,8})");
 
   /** With this many pairs, a column of lists would probably have a longer list too. */
-  private static final int MANY_PAIRS = 10;
+  static final int MANY_PAIRS = 10;
 
   private int pairCount;
 

@@ -39,11 +39,11 @@ final class NumberProfile {
   private boolean hasCellThatFileDeclaresAsNumber;
 
   /**
-   * Adds a value.
+   * Adds a value that occurs so many times.
    *
    * @param number null if the cell holds no finite number
    */
-  void add(long line, Cell cell, @Nullable WrittenNumber number) {
+  void add(long line, Cell cell, @Nullable WrittenNumber number, long times) {
     if (number == null) {
       if (firstInvalidValue == null
           && WrittenNumber.parseNanOrInfinity(cell.strippedText()) == null) {
@@ -52,7 +52,7 @@ final class NumberProfile {
       hasNanOrInfinity = true;
       return;
     }
-    count++;
+    count += times;
     hasCellThatFileDeclaresAsNumber |= cell.kind() == Cell.Kind.NUMBER;
     firstValueByForm.put(
         number.form(), ExampleValue.keepFirst(firstValueByForm.get(number.form()), line, cell));

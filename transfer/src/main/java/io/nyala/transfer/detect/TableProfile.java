@@ -37,6 +37,7 @@ public final class TableProfile {
   private DecimalMarkChooser markChooser;
   private boolean isCsv;
   private long rowCount;
+  private final PlainCell plain = new PlainCell();
 
   /**
    * Whether the file distinguishes text from other values, as JSON does with quotes. A number in
@@ -61,14 +62,24 @@ public final class TableProfile {
   public void add(RawRow row) {
     rowCount++;
     for (int i = 0; i < row.cells().size(); i++) {
-      Cell cell = cellOrNull(row, i);
-      if (cell != null) {
-        column(i).add(row.line(), cell);
-        fileDistinguishesText |= cell.kind() == Cell.Kind.TEXT && !cell.text().isEmpty();
-      } else if (!options.nullTexts.isEmpty() && row.cell(i) != null) {
-        column(i).firstDeclaredNull =
-            ExampleValue.keepFirst(column(i).firstDeclaredNull, row.line(), row.cell(i));
+      if (!findPlainCell(row, i, plain)) {
+        addCell(row, i);
+      } else if (plain.kind != null) {
+        column(i).plainCells.add(row.line(), plain);
+        fileDistinguishesText |= plain.kind == Cell.Kind.TEXT && plain.length() > 0;
       }
+    }
+  }
+
+  private void addCell(RawRow row, int index) {
+    Cell cell = cellOrNull(row, index);
+    if (cell != null) {
+      column(index).add(row.line(), cell);
+      fileDistinguishesText |= cell.kind() == Cell.Kind.TEXT && !cell.text().isEmpty();
+    } else if (!options.nullTexts.isEmpty()
+        && !row.isEmpty(index)
+        && column(index).firstDeclaredNull == null) {
+      column(index).firstDeclaredNull = new ExampleValue(row.line(), row.cell(index).text());
     }
   }
 
@@ -79,6 +90,7 @@ public final class TableProfile {
    * @param separator the separator of a CSV file; 0 for other files
    */
   public void finish(List<String> names, char separator) {
+    columns.forEach(column -> column.plainCells.flush());
     for (int i = 0; i < names.size(); i++) {
       column(i).name = names.get(i);
     }
@@ -144,13 +156,8 @@ public final class TableProfile {
 
   /** Like {@link RawRow#findPlainCell}, but also declines a cell that an option may change. */
   public boolean findPlainCell(RawRow row, int column, PlainCell cell) {
-    return options.nullTexts.isEmpty() && !hasOwnRules(column) && row.findPlainCell(column, cell);
-  }
-
-  /** Returns whether {@code --null-in} or {@code --date-pattern} must see each cell of a column. */
-  public boolean hasOwnRules(int index) {
-    ColumnRules rules = column(index).rules;
-    return !rules.nullTexts().isEmpty() || !rules.datePatterns().isEmpty();
+    return row.findPlainCell(column, cell)
+        && (cell.kind == null || !column(column).nullTexts.mayContain(cell));
   }
 
   private ColumnProfile column(int index) {

@@ -16,6 +16,9 @@ final class VersionProfile {
 
   private final Map<BigDecimal, ExampleValue> firstTextByValue = new HashMap<>();
 
+  /** Has the bit {@code 1 << n} if a remembered text has n decimals. */
+  private int rememberedScales;
+
   /** Whether a value has a form that versions lack, such as -1.5, $1.5, 1.05 or 1.2345. */
   private boolean hasQuantity;
 
@@ -44,12 +47,21 @@ final class VersionProfile {
     ExampleValue earlier = firstTextByValue.get(key);
     if (earlier == null && firstTextByValue.size() < MAX_REMEMBERED_VALUES) {
       firstTextByValue.put(key, new ExampleValue(line, text));
+      rememberedScales |= 1 << value.scale();
     } else if (earlier != null && hasOnlyRoundTwins && !earlier.text().equals(text)) {
       hasOnlyRoundTwins = key.scale() <= 1 && "05".indexOf(text.charAt(point + 1)) >= 0;
       if (twins == null || !hasOnlyRoundTwins) {
         twins = earlier + " and " + new ExampleValue(line, text);
       }
     }
+  }
+
+  /** Returns whether the exact value of a number with so many decimals may still matter. */
+  boolean comparesValues(int scale) {
+    return !hasQuantity
+        && hasOnlyRoundTwins
+        && scale <= MAX_DECIMALS
+        && (firstTextByValue.size() < MAX_REMEMBERED_VALUES || rememberedScales != 1 << scale);
   }
 
   /** Returns two texts that are the same number; null if there are none, or they are quantities. */

@@ -1,11 +1,13 @@
 package io.nyala.transfer.layout;
 
 import io.nyala.transfer.plain.PlainCell;
+import io.nyala.transfer.plain.PlainValues;
 import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.DecimalMark;
 import io.nyala.transfer.value.WrittenNumber;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class ColumnSums {
   private static final DecimalMark[] MARKS = DecimalMark.values();
 
+  private static final double[] UNITS =
+      IntStream.range(0, 20).mapToDouble(scale -> Math.pow(10, -scale)).toArray();
+
   /** The numbers of one row, at {@code column * 2 + mark}; NaN where a cell has none. */
   static final class Numbers {
     final double[] values;
@@ -25,63 +30,46 @@ final class ColumnSums {
     /** The value of the last written digit of each number, such as 0.01. */
     final double[] units;
 
-    Numbers(RawRow row, int[] columns) {
+    Numbers(RawRow row, int[] columns, PlainCell cell, PlainValues parser) {
       values = new double[columns.length * MARKS.length];
       units = new double[values.length];
-      PlainCell plain = new PlainCell();
-      for (int i = 0; i < values.length; i += MARKS.length) {
-        int column = columns[i / MARKS.length];
-        if (!row.findPlainCell(column, plain) || !parsePlain(plain, i)) {
-          parse(row.cell(column), i);
+      for (int i = 0; i < columns.length; i++) {
+        if (!row.findPlainCell(columns[i], cell) || !setPlain(i * MARKS.length, cell, parser)) {
+          set(i * MARKS.length, row.cell(columns[i]));
         }
       }
     }
 
-    private void parse(@Nullable Cell cell, int first) {
-      for (int mark = 0; mark < MARKS.length; mark++) {
-        WrittenNumber number = RowShape.parseNumber(cell, MARKS[mark]);
-        values[first + mark] = number == null ? Double.NaN : number.value().doubleValue();
-        units[first + mark] =
-            number == null ? 0 : Math.pow(10, -Math.max(0, number.value().scale()));
+    private boolean setPlain(int first, PlainCell cell, PlainValues parser) {
+      boolean isKnown = cell.length() == 0;
+      for (int i = 0; i < MARKS.length; i++) {
+        double value = parser.parseNumber(cell, MARKS[i]);
+        values[first + i] = value;
+        units[first + i] = Double.isNaN(value) ? 0 : unitOf(parser.scale());
+        isKnown |= !Double.isNaN(value);
+      }
+      return isKnown;
+    }
+
+    private void set(int first, @Nullable Cell cell) {
+      for (int i = 0; i < MARKS.length; i++) {
+        WrittenNumber number = RowShape.parseNumber(cell, MARKS[i]);
+        values[first + i] = number == null ? Double.NaN : number.value().doubleValue();
+        units[first + i] = number == null ? 0 : unitOf(Math.max(0, number.value().scale()));
       }
     }
 
-    /** Parses digits with a sign and a point, if the point cannot separate thousands. */
-    private boolean parsePlain(PlainCell cell, int first) {
-      if (cell.kind == null
-          || cell.length() == 0
-          || cell.length() > WrittenNumber.DIGITS_OF_DOUBLE) {
-        return false;
-      }
-      int start = cell.data[cell.start] == '-' ? cell.start + 1 : cell.start;
-      long digits = 0;
-      long divisor = 0;
-      for (int i = start; i < cell.end; i++) {
-        byte b = cell.data[i];
-        if (b >= '0' && b <= '9') {
-          digits = digits * 10 + b - '0';
-          divisor *= 10;
-        } else if (b == '.' && divisor == 0) {
-          divisor = 1;
-        } else {
-          return false;
-        }
-      }
-      if (start == cell.end || divisor == 1 || divisor == 1000) {
-        return false;
-      }
-      for (int mark = 0; mark < MARKS.length; mark++) {
-        units[first + mark] = 1.0 / Math.max(1, divisor);
-        values[first + mark] =
-            divisor > 0 && MARKS[mark] != DecimalMark.POINT
-                ? Double.NaN
-                : (start > cell.start ? -digits : digits) / (double) Math.max(1, divisor);
-      }
-      return true;
+    private static double unitOf(int scale) {
+      return scale < UNITS.length ? UNITS[scale] : Math.pow(10, -scale);
     }
 
     boolean isEmpty() {
-      return Arrays.stream(values).allMatch(Double::isNaN);
+      for (double value : values) {
+        if (!Double.isNaN(value)) {
+          return false;
+        }
+      }
+      return true;
     }
   }
 
@@ -181,13 +169,16 @@ final class ColumnSums {
 
   private double evidence(Numbers row, int i) {
     double width = matchWidth(row, i);
+    if (width == 0) {
+      return 0;
+    }
     double value = row.values[i];
     boolean continuesPattern =
         Math.abs(value) == largest[i]
             || value == previous[i]
             || (counts[i] == 2 && Math.abs(value + beforePrevious[i] - 2 * previous[i]) < width)
             || (value == 2 * previous[i] && previous[i] == 2 * beforePrevious[i]);
-    if (width == 0 || counts[i] < 2 || continuesPattern) {
+    if (counts[i] < 2 || continuesPattern) {
       return 0;
     }
     if (Math.abs(sums[i]) < absoluteSums[i] * (1 - 1e-9) && Math.abs(value) < largest[i]) {

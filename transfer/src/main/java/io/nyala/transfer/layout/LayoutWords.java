@@ -1,6 +1,9 @@
 package io.nyala.transfer.layout;
 
+import io.nyala.semantics.value.Utf8;
+import io.nyala.transfer.plain.PlainCell;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -29,6 +32,17 @@ final class LayoutWords {
 
   private static final Set<String> WORDS_FOR_ALL =
       words("all overall alle tous ensemble todos tutti 全体 全国 全國 전체 전국");
+
+  /** Has a bit for the hash of each word for a total, and for the last letter of each ending. */
+  private static final BitSet HASHES_OF_TOTALS = new BitSet();
+
+  private static final int HASH_MASK = (1 << 16) - 1;
+
+  static {
+    TOTALS.forEach(word -> HASHES_OF_TOTALS.set(word.hashCode() & HASH_MASK));
+    WORDS_FOR_ALL.forEach(word -> HASHES_OF_TOTALS.set(word.hashCode() & HASH_MASK));
+    TOTAL_ENDINGS.forEach(word -> HASHES_OF_TOTALS.set(word.charAt(word.length() - 1)));
+  }
 
   private static final Set<String> QUALIFIERS_OF_TOTALS =
       words("grand sub sous général general geral genel generale");
@@ -125,6 +139,46 @@ final class LayoutWords {
     return words.stream().anyMatch(TOTALS::contains)
         || (!words.isEmpty() && WORDS_FOR_ALL.contains(words.get(0)))
         || TOTAL_ENDINGS.stream().anyMatch(String.join("", words)::endsWith);
+  }
+
+  /** Returns false if {@link #mentionsTotal} is certainly false. Creates no objects. */
+  static boolean mayMentionTotal(PlainCell cell) {
+    int hash = 0;
+    int previous = ' ';
+    int lastLetter = 0;
+    for (int at = cell.start, length = 0; at < cell.end; length++) {
+      if (length == MAX_LABEL_LENGTH) {
+        return false;
+      }
+      int c = Utf8.decode(cell.data, at, cell.end);
+      if (c < 0 || c > Character.MAX_VALUE || (c >= 0x300 && isMark(c))) {
+        return true;
+      }
+      at += Utf8.encodedLength(c);
+      boolean isLetter = Character.isLetter(c);
+      if (hash != 0
+          && (!isLetter
+              || (Character.getType(previous) == Character.LOWERCASE_LETTER
+                  && Character.getType(c) == Character.UPPERCASE_LETTER))) {
+        if (HASHES_OF_TOTALS.get(hash & HASH_MASK)) {
+          return true;
+        }
+        hash = 0;
+      }
+      if (isLetter) {
+        hash = 31 * hash + Character.toLowerCase(c);
+        lastLetter = c;
+      }
+      previous = c;
+    }
+    return HASHES_OF_TOTALS.get(hash & HASH_MASK) || HASHES_OF_TOTALS.get(lastLetter);
+  }
+
+  private static boolean isMark(int c) {
+    int type = Character.getType(c);
+    return type == Character.NON_SPACING_MARK
+        || type == Character.COMBINING_SPACING_MARK
+        || type == Character.ENCLOSING_MARK;
   }
 
   /** Returns whether the text is a usual column name, such as "Last name" or "country_code". */

@@ -1,5 +1,7 @@
 package io.nyala.transfer.layout;
 
+import io.nyala.transfer.plain.PlainCell;
+import io.nyala.transfer.plain.PlainValues;
 import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.DecimalMark;
@@ -43,10 +45,21 @@ final class RowShape {
   RowShape(RawRow raw) {
     this.raw = raw;
     this.kinds = new Kind[Math.min(raw.usedWidth(), MAX_COLUMNS)];
+    PlainCell plain = new PlainCell();
+    PlainValues parser = new PlainValues();
     for (int column = 0; column < kinds.length; column++) {
-      kinds[column] = kindOf(raw.cell(column));
+      Kind kind = raw.findPlainCell(column, plain) ? kindOfPlainValue(plain, parser) : null;
+      kinds[column] = kind != null ? kind : kindOf(raw.cell(column));
     }
     this.filled = raw.filledCellCount();
+  }
+
+  private static @Nullable Kind kindOfPlainValue(PlainCell cell, PlainValues parser) {
+    if (!Double.isNaN(parser.parseNumber(cell, DecimalMark.POINT))
+        || !Double.isNaN(parser.parseNumber(cell, DecimalMark.COMMA))) {
+      return Kind.NUMBER;
+    }
+    return parser.isDate(cell) ? Kind.DATE : null;
   }
 
   private static Kind kindOf(@Nullable Cell cell) {

@@ -2,6 +2,8 @@ package io.nyala.transfer.layout;
 
 import io.nyala.transfer.layout.ColumnSums.Numbers;
 import io.nyala.transfer.layout.RowShape.Kind;
+import io.nyala.transfer.plain.PlainCell;
+import io.nyala.transfer.plain.PlainValues;
 import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.value.Cell;
 import java.util.ArrayList;
@@ -58,6 +60,9 @@ final class TotalFinder {
   /** Consecutive sums of groups, each of which alone may be chance. */
   private final List<Opening> chain = new ArrayList<>();
 
+  private final PlainCell plain = new PlainCell();
+  private final PlainValues parser = new PlainValues();
+
   private double chainBits;
   private int previousCellCount;
 
@@ -95,7 +100,7 @@ final class TotalFinder {
     if (cellsToExamine > 0 || numberColumns.length == 0) {
       add(row, false, false);
     } else if (sumsAllRows) {
-      addData(row, new Numbers(row, numberColumns), Label.NONE, false);
+      addData(row, new Numbers(row, numberColumns, plain, parser), Label.NONE, false);
     } else {
       hasSkippedRows = true;
     }
@@ -130,7 +135,7 @@ final class TotalFinder {
       }
       return isTotal;
     }
-    Numbers numbers = new Numbers(row, numberColumns);
+    Numbers numbers = new Numbers(row, numberColumns, plain, parser);
     Label label = labelOf(row);
     if (cellsToExamine <= 0 && !sumsAllRows) {
       hasSkippedRows = true;
@@ -149,8 +154,9 @@ final class TotalFinder {
     if (label != Label.NONE && !isUnusual(row, isSetOff)) {
       ordinaryLabelCount++;
     }
-    boolean dropsLabel = row.filledCellCount() < previousCellCount;
-    previousCellCount = row.filledCellCount();
+    int cellCount = row.filledCellCount();
+    boolean dropsLabel = cellCount < previousCellCount;
+    previousCellCount = cellCount;
     if (firstRow != null
         && (isTotal(row, numbers, label, isLast, isSetOff)
             || completesChain(row, numbers, dropsLabel))) {
@@ -295,6 +301,9 @@ final class TotalFinder {
   private Label labelOf(RawRow row) {
     Label best = Label.NONE;
     for (int column : row.filledCellCount() * 2 <= allColumns.length ? allColumns : labelColumns) {
+      if (row.findPlainCell(column, plain) && !LayoutWords.mayMentionTotal(plain)) {
+        continue;
+      }
       Cell cell = row.cell(column);
       if (cell != null && cell.text().codePoints().limit(4).anyMatch(Character::isLetter)) {
         if (labels.size() > 1000) {

@@ -30,7 +30,11 @@ public final class PlainCell {
 
   /** Returns whether the text equals a word in lower case, ignoring the case of ASCII letters. */
   boolean isWord(String word) {
-    if (length() != word.length()) {
+    return length() == word.length() && startsWithWord(word);
+  }
+
+  boolean startsWithWord(String word) {
+    if (length() < word.length()) {
       return false;
     }
     for (int i = 0; i < word.length(); i++) {
@@ -40,6 +44,24 @@ public final class PlainCell {
       }
     }
     return true;
+  }
+
+  /** Returns whether a control character or a space of any kind may begin at a position. */
+  public boolean mayBeSpaceAt(int at) {
+    return mayBeSpaceAt(data, at);
+  }
+
+  public static boolean mayBeSpaceAt(byte[] data, int at) {
+    int first = data[at] & 0xff;
+    if (first < 0xC2) {
+      return first <= ' ';
+    }
+    // The spaces outside ASCII are U+00A0, U+1680, U+3000, and some from U+2000 to U+205F.
+    int second = data[at + 1] & 0xff;
+    return (first == 0xC2 && second == 0xA0)
+        || (first == 0xE1 && second == 0x9A)
+        || (first == 0xE2 && second <= 0x81)
+        || (first == 0xE3 && second == 0x80 && data[at + 2] == (byte) 0x80);
   }
 
   /** Returns the cell; null if it is empty. */

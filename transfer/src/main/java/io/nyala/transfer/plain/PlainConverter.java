@@ -54,7 +54,8 @@ public final class PlainConverter {
       case BOOLEAN -> convertBoolean(cell, target, position);
       case TINYINT, SMALLINT, INT, BIGINT, DECIMAL, FLOAT, DOUBLE ->
           number.parse(cell, notation.decimalMark()) && setNumber(target, position);
-      case DATE, TIMESTAMP, TIMESTAMPLOCALTZ -> date.parse(cell) && setDate(target, position);
+      case DATE, TIMESTAMP, TIMESTAMPLOCALTZ ->
+          notation.datePatterns().isEmpty() && date.parse(cell) && setDate(target, position);
       default -> false;
     };
   }

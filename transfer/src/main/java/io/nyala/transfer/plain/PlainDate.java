@@ -26,6 +26,9 @@ final class PlainDate {
 
   int nanos;
 
+  /** A hash of the text without the values of its digits, except for a fraction's last zero. */
+  long layoutHash;
+
   private byte[] data = {};
   private int at;
   private int end;
@@ -35,6 +38,7 @@ final class PlainDate {
     data = cell.data;
     at = cell.start;
     end = cell.end;
+    layoutHash = 0;
     first = readNumber(1, 4);
     isYearFirst = at - cell.start == 4;
     if (first < 0 || at - cell.start == 3 || at == end) {
@@ -62,23 +66,27 @@ final class PlainDate {
     int hour = skip(' ') || skip('T') ? readNumber(1, 2) : -1;
     int minute = skip(':') ? readNumber(2, 2) : -1;
     int secondOfMinute = 0;
-    if (skip(':')) {
+    boolean hasSeconds = skip(':');
+    if (hasSeconds) {
       secondOfMinute = readNumber(2, 2);
       if (skip('.')) {
         int start = at;
         nanos = readNumber(1, 9) * (int) DecimalKernels.powerOfTen(9 - (at - start));
+        addToLayout(data[at - 1] == '0' ? 1 : 0);
       }
     }
     if (end - at == 3 && data[at] == ' ' && data[at + 2] == 'M' && hour >= 1 && hour <= 12) {
       hour = data[at + 1] == 'A' ? hour % 12 : data[at + 1] == 'P' ? hour % 12 + 12 : -1;
       at = end;
+      addToLayout('M');
     }
     seconds = 3600 * hour + 60 * minute + secondOfMinute;
+    // Without seconds, 10:00-11:00 may be a span of time.
     return (hour | minute | secondOfMinute | nanos) >= 0
         && hour < 24
         && minute < 60
         && secondOfMinute < 60
-        && (at == end || parseZone());
+        && (at == end || (hasSeconds && parseZone()));
   }
 
   private boolean parseZone() {
@@ -95,9 +103,16 @@ final class PlainDate {
   }
 
   private boolean skip(int character) {
-    boolean isThere = at < end && data[at] == character;
-    at += isThere ? 1 : 0;
-    return isThere;
+    if (at == end || data[at] != character) {
+      return false;
+    }
+    at++;
+    addToLayout(character);
+    return true;
+  }
+
+  private void addToLayout(int part) {
+    layoutHash = (layoutHash + part + 1) * 0x9E3779B97F4A7C15L;
   }
 
   /** Reads up to {@code most} digits. Returns -1 if there are fewer than {@code fewest}. */
@@ -111,6 +126,7 @@ final class PlainDate {
       value = 10 * value + (bytes[next++] - '0');
     }
     at = next;
+    addToLayout(next - start);
     return next - start < fewest ? -1 : value;
   }
 

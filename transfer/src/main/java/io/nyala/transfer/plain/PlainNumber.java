@@ -9,7 +9,7 @@ import io.nyala.transfer.value.DecimalMark;
  * 1.5e-07}. Holds the last result, which is {@code digits} times ten to the power of {@code
  * -scale}.
  */
-public final class PlainNumber {
+final class PlainNumber {
   private static final int MAX_LENGTH = 30;
   private static final long MAX_DIGITS_BEFORE_LAST = 99_999_999_999_999_999L;
 
@@ -32,13 +32,16 @@ public final class PlainNumber {
   /** The number of digits before the decimal mark, with leading zeros. */
   int integerLength;
 
+  /** The value of the digits before the decimal mark. Valid only if digits follow the mark. */
+  long integerPart;
+
   int groupSeparators;
   boolean hasExponent;
 
   private int at;
 
   /** Returns whether the cell has a number in one of the usual forms. */
-  public boolean parse(PlainCell cell, DecimalMark mark) {
+  boolean parse(PlainCell cell, DecimalMark mark) {
     byte[] data = cell.data;
     int end = cell.end;
     if (cell.start == end || cell.length() > MAX_LENGTH) {
@@ -66,6 +69,7 @@ public final class PlainNumber {
     }
     if (at < end && data[at] == (hasPoint ? '.' : ',')) {
       at++;
+      integerPart = digits;
       scale = readDigits(data, end);
       return scale > 0 && (at == end || parseExponent(data, end));
     }
@@ -109,12 +113,13 @@ public final class PlainNumber {
   }
 
   /** Returns the value times ten to the power of {@link #scale}. */
-  public long unscaledValue() {
+  long unscaledValue() {
     return isNegative ? -digits : digits;
   }
 
-  public int scale() {
-    return scale;
+  /** Returns the value of the digits after the decimal mark of a number without an exponent. */
+  long fraction() {
+    return integerPart == 0 ? digits : digits - integerPart * DecimalKernels.powerOfTen(scale);
   }
 
   /** Returns the number of digits without leading zeros; 0 for zero. */
@@ -127,7 +132,7 @@ public final class PlainNumber {
   }
 
   /** Returns the nearest double; NaN if finding it needs more precise arithmetic. */
-  public double toDouble() {
+  double toDouble() {
     if (scale < 0 || scale >= POWERS_OF_TEN.length) {
       return Double.NaN;
     }

@@ -15,7 +15,7 @@ final class CsvCellRules {
   private final ConsolePrompter console;
 
   /** Whether the file quotes all fields. Quotes then do not indicate that a value is text. */
-  private final boolean quotesEverything;
+  final boolean quotesEverything;
 
   private final boolean stripsSpaces;
 
@@ -96,6 +96,10 @@ final class CsvCellRules {
       cell.set(start == end && quotesEverything ? null : quotedKind(row, field), data, start, end);
       return start == end || (data[start] != '\'' && data[start] != '=');
     }
+    if (start == end) {
+      cell.set(keepsEmptyFields(row) ? Cell.Kind.BARE : null, data, start, end);
+      return true;
+    }
     while (stripsSpaces && start < end && data[start] == ' ') {
       start++;
     }
@@ -111,22 +115,8 @@ final class CsvCellRules {
     }
     cell.set(start == end ? null : Cell.Kind.BARE, data, start, end);
     return start == end
-        ? !keepsEmptyFields(row)
-        : (data[start] != '='
-            && !mayBeSpace(data, start)
-            && !mayBeSpace(data, (data[end - 1] < 0 && end - start >= 3) ? end - 3 : end - 1));
-  }
-
-  /**
-   * Returns whether a control character or white space may begin at a position. Outside ASCII, Java
-   * strips only U+1680, U+3000, and characters from U+2000 to U+205F.
-   */
-  private static boolean mayBeSpace(byte[] data, int at) {
-    return switch (data[at] & 0xff) {
-      case 0xE1 -> data[at + 1] == (byte) 0x9A;
-      case 0xE2 -> data[at + 1] == (byte) 0x80 || data[at + 1] == (byte) 0x81;
-      case 0xE3 -> data[at + 1] == (byte) 0x80 && data[at + 2] == (byte) 0x80;
-      default -> (data[at] & 0xff) <= ' ';
-    };
+        || (data[start] != '='
+            && !cell.mayBeSpaceAt(start)
+            && !cell.mayBeSpaceAt((data[end - 1] < 0 && end - start >= 3) ? end - 3 : end - 1));
   }
 }

@@ -1,5 +1,6 @@
 package io.nyala.transfer.read;
 
+import io.nyala.transfer.plain.PlainCell;
 import io.nyala.transfer.value.Cell;
 import java.util.AbstractList;
 import java.util.Objects;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class CsvCells extends AbstractList<@Nullable Cell> implements RandomAccess {
   final CsvRow row;
   final CsvCellRules rules;
+  private int filledCount = -1;
 
   CsvCells(CsvRow row, CsvCellRules rules) {
     this.row = row;
@@ -26,12 +28,31 @@ final class CsvCells extends AbstractList<@Nullable Cell> implements RandomAcces
     return row.size();
   }
 
+  int filledCount() {
+    if (filledCount < 0) {
+      int count = 0;
+      for (int i = 0; i < row.size(); i++) {
+        count += isEmpty(i) ? 0 : 1;
+      }
+      filledCount = count;
+    }
+    return filledCount;
+  }
+
   /** Returns whether {@link #get} returns null. Most fields show that in their first byte. */
   boolean isEmpty(int index) {
-    if (row.start(index) == row.end(index)) {
-      return row.isQuoted(index) ? get(index) == null : !rules.keepsEmptyFields(row);
+    int start = row.start(index);
+    if (start == row.end(index)) {
+      return row.isQuoted(index) ? rules.quotesEverything : !rules.keepsEmptyFields(row);
     }
-    byte first = row.data()[row.start(index)];
-    return (first <= ' ' || first == '=') && get(index) == null;
+    // Only an unquoted field of white space, or of Ctrl-Z, is empty although it has bytes.
+    return PlainCell.mayBeSpaceAt(row.data(), start)
+        && !row.isQuoted(index)
+        && !endsWithPrintableAscii(index)
+        && get(index) == null;
+  }
+
+  private boolean endsWithPrintableAscii(int index) {
+    return row.data()[row.end(index) - 1] > ' ';
   }
 }

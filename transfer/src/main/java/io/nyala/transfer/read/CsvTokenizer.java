@@ -3,6 +3,7 @@ package io.nyala.transfer.read;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nyala.cli.client.Printable;
+import io.nyala.semantics.value.ByteSearch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -28,6 +29,9 @@ final class CsvTokenizer {
   /** The scan looks at most this far ahead: an escape character and a quote of three bytes each. */
   private static final int LOOKAHEAD_BYTES = 8;
 
+  private static final long LOW_BITS = 0x0101010101010101L;
+  private static final long HIGH_BITS = LOW_BITS << 7;
+
   /** The input is not valid in the dialect. The message gives the cause. */
   @SuppressWarnings("serial")
   static final class SyntaxException extends IOException {
@@ -52,11 +56,17 @@ final class CsvTokenizer {
   private final boolean hasAlignedColumns;
   private final boolean allowsOpenQuote;
 
-  /** Marks line breaks and the first bytes of the dialect's characters. */
-  private final boolean[] isSpecial = new boolean[256];
+  /** The first byte of each of the dialect's characters, in all bytes of a word. */
+  private final long separators;
+
+  private final long quotes;
+  private final long escapes;
+
+  /** The separator if one byte alone ends a field, and otherwise a value that no byte has. */
+  private final int simpleSeparator;
 
   /** The current block. A line feed at {@link #limit} stops each search. */
-  private byte[] data = {'\n'};
+  private byte[] data = newBlock(0);
 
   private int limit;
   private boolean isLastBlock;
@@ -79,24 +89,30 @@ final class CsvTokenizer {
   CsvTokenizer(CsvDialect dialect, InputStream in, long firstLine, boolean allowsOpenQuote) {
     this.in = in;
     this.line = firstLine;
-    this.separator = markSpecial(dialect.separator());
-    this.quote = markSpecial(dialect.quote());
-    this.escape =
-        markSpecial(dialect.escape() == dialect.quote() ? CsvDialect.NONE : dialect.escape());
+    this.separator = toBytes(dialect.separator());
+    this.quote = toBytes(dialect.quote());
+    this.escape = toBytes(dialect.escape() == dialect.quote() ? CsvDialect.NONE : dialect.escape());
     this.allowsSpacesBeforeQuotes = dialect.allowsSpacesBeforeQuotes();
     this.allowsOpenQuote = allowsOpenQuote;
     this.hasAlignedColumns = dialect.hasAlignedColumns();
-    isSpecial['\t'] |= hasAlignedColumns;
-    isSpecial['\n'] = true;
-    isSpecial['\r'] = true;
+    this.separators = LOW_BITS * (separator[0] & 0xff);
+    this.quotes = LOW_BITS * (quote[0] & 0xff);
+    this.escapes = LOW_BITS * (escape[0] & 0xff);
+    this.simpleSeparator =
+        separator.length == 1 && !allowsSpacesBeforeQuotes ? separator[0] : Integer.MAX_VALUE;
+    data[0] = '\n';
+  }
+
+  /** Returns an array with room for a line feed at its end, and for reading a word from there. */
+  private static byte[] newBlock(int capacity) {
+    return new byte[capacity + Long.BYTES];
   }
 
   /** Returns the bytes of a character. A missing character gets a byte that UTF-8 never uses. */
-  private byte[] markSpecial(char character) {
-    byte[] bytes =
-        character == CsvDialect.NONE ? new byte[] {-1} : String.valueOf(character).getBytes(UTF_8);
-    isSpecial[bytes[0] & 0xff] = true;
-    return bytes;
+  private static byte[] toBytes(char character) {
+    return character == CsvDialect.NONE
+        ? new byte[] {-1}
+        : String.valueOf(character).getBytes(UTF_8);
   }
 
   /** Returns the next row; null at the end of the input. */
@@ -145,7 +161,7 @@ final class CsvTokenizer {
               + " MiB");
     }
     int capacity = Math.min(MAX_ROW_BYTES, Math.max(BLOCK_BYTES, 2 * kept));
-    byte[] block = new byte[capacity + 1];
+    byte[] block = newBlock(capacity);
     System.arraycopy(data, rowStart, block, 0, kept);
     limit = kept + in.readNBytes(block, kept, capacity - kept);
     block[limit] = '\n';
@@ -162,6 +178,12 @@ final class CsvTokenizer {
     hasOpenQuote = false;
     int at = rowStart;
     while (true) {
+      int next = findSpecial(at);
+      if (data[next] == simpleSeparator) {
+        addField(at, next);
+        at = next + 1;
+        continue;
+      }
       int opening = allowsSpacesBeforeQuotes ? skipSpaces(at) : at;
       at =
           isAt(opening, quote)
@@ -219,14 +241,28 @@ final class CsvTokenizer {
     return limit;
   }
 
+  /**
+   * Returns the next position that may hold a character of the dialect, a tab or a line break.
+   * Tests eight bytes at once. In each mask, only the lowest bit is reliable.
+   */
   private int findSpecial(int from) {
-    byte[] bytes = data;
-    boolean[] special = isSpecial;
-    int at = from;
-    while (!special[bytes[at] & 0xff]) {
-      at++;
+    for (int at = from; ; at += Long.BYTES) {
+      long word = ByteSearch.wordAt(data, at);
+      long controls = (word - LOW_BITS * ('\r' + 1)) & ~word;
+      long found =
+          (controls
+                  | markZeros(word ^ separators)
+                  | markZeros(word ^ quotes)
+                  | markZeros(word ^ escapes))
+              & HIGH_BITS;
+      if (found != 0) {
+        return at + (Long.numberOfTrailingZeros(found) >>> 3);
+      }
     }
-    return at;
+  }
+
+  private static long markZeros(long word) {
+    return (word - LOW_BITS) & ~word;
   }
 
   /** Skips a byte or a line break that is part of a field's text. */

@@ -3,6 +3,7 @@ package io.nyala.transfer.read;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.semantics.value.Utf8;
 import io.nyala.transfer.encoding.CodePageChooser;
 import java.io.IOException;
 import java.io.InputStream;
@@ -90,7 +91,29 @@ public final class EncodingDetector {
   }
 
   private static boolean isValid(InputFile file, Charset encoding) throws IOException {
-    return decode(file, encoding, unused -> {});
+    return encoding.equals(UTF_8) ? isUtf8(file) : decode(file, encoding, unused -> {});
+  }
+
+  /** Checks the bytes without decoding them, which is several times as fast. */
+  private static boolean isUtf8(InputFile file) throws IOException {
+    byte[] block = new byte[BLOCK_BYTES];
+    try (InputStream in = file.open()) {
+      for (int kept = 0; ; ) {
+        int length = kept + in.readNBytes(block, kept, block.length - kept);
+        if (length < block.length) {
+          return Utf8.isWellFormed(block, 0, length);
+        }
+        // The last character may be incomplete, and so moves to the next block.
+        kept = 1;
+        while (kept < 4 && Utf8.isContinuationByte(block[length - kept])) {
+          kept++;
+        }
+        if (!Utf8.isWellFormed(block, 0, length - kept)) {
+          return false;
+        }
+        System.arraycopy(block, length - kept, block, 0, kept);
+      }
+    }
   }
 
   private static long firstInvalidLineNumber(InputFile file, Charset encoding) throws IOException {

@@ -40,6 +40,9 @@ public record RawRow(long line, List<@Nullable Cell> cells, boolean followsBlank
 
   /** Returns the number of cells that are not empty. */
   public int filledCellCount() {
+    if (cells instanceof CsvCells csv) {
+      return csv.filledCount();
+    }
     int count = 0;
     for (int i = 0; i < cells.size(); i++) {
       count += isEmpty(i) ? 0 : 1;
