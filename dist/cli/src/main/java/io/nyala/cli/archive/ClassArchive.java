@@ -50,7 +50,15 @@ import java.util.zip.ZipException;
 public final class ClassArchive {
   /** The libraries that have a list of classes, the largest first. */
   public static final List<String> LIBRARIES =
-      List.of("coordinator", "executor", "hdfs", "metastore", "policy-admin", "beeline", "control");
+      List.of(
+          "coordinator",
+          "executor",
+          "hdfs",
+          "metastore",
+          "policy-admin",
+          "beeline",
+          "transfer",
+          "control");
 
   private static final Attributes.Name FINGERPRINT = new Attributes.Name("Nyala-Fingerprint");
 

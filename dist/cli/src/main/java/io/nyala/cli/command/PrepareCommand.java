@@ -40,8 +40,8 @@ final class PrepareCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "<name>",
       description =
-          "coordinator, executor or policy-admin; beeline; control for this command line; hdfs or"
-              + " metastore for the sandbox. The default is all of them.")
+          "coordinator, executor or policy-admin; beeline; transfer for import and export; control"
+              + " for the other commands; hdfs or metastore for the sandbox. The default is all of them.")
   private List<String> names = new ArrayList<>();
 
   @Override
