@@ -118,8 +118,8 @@ final class Conversions {
   }
 
   static byte[] toBytes(ColumnData data, int row) {
-    if (data instanceof ColumnData.Bytes) {
-      return ((ColumnData.Bytes) data).value(row);
+    if (data instanceof ColumnData.Texts) {
+      return ((ColumnData.Texts) data).copyBytes(row);
     }
     return data.text(row).getBytes(java.nio.charset.StandardCharsets.UTF_8);
   }

@@ -15,7 +15,7 @@ import java.util.Map;
  *   <li>a list for an array
  *   <li>an insertion-ordered map for a map or struct
  *   <li>Long for an integer whose text has at most 18 characters
- *   <li>Double for NaN and Infinity
+ *   <li>Double for NaN, Infinity and negative zero
  *   <li>BigDecimal for any other number
  *   <li>Boolean for {@code true} and {@code false}
  *   <li>null for {@code null}
@@ -182,6 +182,7 @@ final class NestedValueParser {
       case "NaN":
       case "Infinity":
       case "-Infinity":
+      case "-0.0":
         return Double.valueOf(word);
       default:
         return toNumberOrString(word);

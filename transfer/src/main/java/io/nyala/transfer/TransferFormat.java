@@ -17,8 +17,6 @@ public enum TransferFormat {
   ORC("orc"),
   AVRO("avro");
 
-  private static final String GZIP_EXTENSION = ".gz";
-
   /** The extensions of file names, as a regular expression. */
   private final String extensionPattern;
 
@@ -41,14 +39,6 @@ public enum TransferFormat {
 
   public static String withoutCompressionExtension(String fileName) {
     return fileName.replaceFirst("(?i)\\.(gz|gzip|bz2|xz|zstd?|deflate|zip)$", "");
-  }
-
-  public static boolean hasGzipExtension(Path file) {
-    return lowerCaseName(file).endsWith(GZIP_EXTENSION);
-  }
-
-  private static String lowerCaseName(Path file) {
-    return String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT);
   }
 
   public boolean isText() {

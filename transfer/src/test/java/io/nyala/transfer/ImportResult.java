@@ -32,8 +32,10 @@ import picocli.CommandLine;
  * @param columns each column as its name and type
  * @param rows each row as its values, separated by {@code |}
  * @param output the notes and questions
+ * @param values the text of each value, or null
  */
-public record ImportResult(List<String> columns, List<String> rows, String output) {
+public record ImportResult(
+    List<String> columns, List<String> rows, String output, List<List<@Nullable String>> values) {
   private static final class TypeOption {
     @CommandLine.Option(names = "--type")
     Map<String, String> names = new HashMap<>();
@@ -66,7 +68,7 @@ public record ImportResult(List<String> columns, List<String> rows, String outpu
         .addMixin("types", types)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .parseArgs(options);
-    readOptions.layout.targetColumns = table.stream().map(Column::name).toList();
+
     StringWriter output = new StringWriter();
     ConsolePrompter dialogue =
         new ConsolePrompter(
@@ -76,24 +78,40 @@ public record ImportResult(List<String> columns, List<String> rows, String outpu
     try (ImportFiles files = new ImportFiles(readOptions)) {
       return dialogue.collectQuestions(
           () -> {
+            ImportPlan.ColumnChoices choices =
+                new ImportPlan.ColumnChoices(types.byColumn(), Set.of());
+            files.setTarget(table, choices, false);
             paths.forEach(path -> files.add(path, dialogue));
-            ImportPlan plan =
-                new ImportPlan(
-                    files, table, new ImportPlan.ColumnChoices(types.byColumn(), Set.of()));
+            ImportPlan plan = new ImportPlan(files, table, choices);
             List<Column> columns = plan.columns();
             List<String> rows = new ArrayList<>();
+            List<List<@Nullable String>> values = new ArrayList<>();
             plan.read(
                 batch -> {
                   for (int i = 0; i < batch.size(); i++) {
-                    rows.add(format(columns, batch.row(i)));
+                    @Nullable Object[] row = batch.row(i);
+                    rows.add(format(columns, row));
+                    values.add(
+                        IntStream.range(0, row.length)
+                            .mapToObj(
+                                c ->
+                                    row[c] == null
+                                        ? null
+                                        : ValueText.of(columns.get(c).type(), row[c]))
+                            .toList());
                   }
                 });
             return new ImportResult(
                 columns.stream().map(column -> column.name() + " " + column.type()).toList(),
                 rows,
-                output.toString());
+                output.toString(),
+                values);
           });
     }
+  }
+
+  public static ConsolePrompter silentConsole() {
+    return new ConsolePrompter(new PrintWriter(new StringWriter()), null, new ProgressBar(null));
   }
 
   public static String format(List<Column> columns, @Nullable Object[] row) {

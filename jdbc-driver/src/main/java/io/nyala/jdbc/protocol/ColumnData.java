@@ -204,7 +204,7 @@ public abstract class ColumnData {
       return new String(bytes, start, endOffset(row) - start, StandardCharsets.UTF_8);
     }
 
-    final byte[] copyBytes(int row) {
+    public final byte[] copyBytes(int row) {
       return Arrays.copyOfRange(bytes, startOffset(row), endOffset(row));
     }
 

@@ -13,8 +13,10 @@ import io.nyala.spi.type.DataType.CharType;
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.DataType.StructType;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
+import java.util.Base64;
 
 /**
  * Formats nested values (ARRAY, MAP, STRUCT and UNIONTYPE) in the text format that HiveServer2
@@ -30,11 +32,20 @@ public final class NestedValueFormatter {
   private final Int128 decimalScratch = new Int128();
   private final TimestampHolder timestampScratch = new TimestampHolder();
   private final TimeZoneConverter zoneConverter;
+  private final boolean encodesBinary;
 
   /**
    * @param zone the time zone in which TIMESTAMP WITH LOCAL TIME ZONE values are printed
    */
   public NestedValueFormatter(ZoneId zone) {
+    this(zone, false);
+  }
+
+  /**
+   * @param encodesBinary whether BINARY is written as quoted Base64, which can be parsed
+   */
+  public NestedValueFormatter(ZoneId zone, boolean encodesBinary) {
+    this.encodesBinary = encodesBinary;
     this.zoneConverter = new TimeZoneConverter(zone);
   }
 
@@ -77,7 +88,7 @@ public final class NestedValueFormatter {
       }
       case BINARY -> {
         view.read(position, bytesScratch);
-        out.append(bytesScratch);
+        appendBinary(out);
       }
       case STRING, VARCHAR, CHAR -> appendQuotedString(type, view, position, out);
       case ARRAY, MAP -> appendArrayOrMap(type, view, position, out);
@@ -86,6 +97,19 @@ public final class NestedValueFormatter {
       case UNSUPPORTED ->
           throw new IllegalStateException("Cannot format a value of type " + type.hiveName());
     }
+  }
+
+  private void appendBinary(BytesBuilder out) {
+    if (!encodesBinary) {
+      out.append(bytesScratch);
+      return;
+    }
+    ByteBuffer encoded =
+        Base64.getEncoder()
+            .encode(ByteBuffer.wrap(bytesScratch.data, bytesScratch.start, bytesScratch.length));
+    out.append((byte) '"');
+    out.append(encoded.array(), 0, encoded.limit());
+    out.append((byte) '"');
   }
 
   /** Appends a decimal. Hive prints decimals inside nested values without trailing zeros. */

@@ -14,6 +14,7 @@ import io.nyala.storage.format.FileReader;
 import io.nyala.storage.orc.OrcReaders;
 import io.nyala.storage.parquet.ParquetReaders;
 import io.nyala.transfer.TransferFormat;
+import io.nyala.transfer.exported.RecordedTypes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,10 +96,14 @@ public final class ColumnarFile {
 
   private FileReader open() throws IOException {
     List<ScanColumn> output = new ArrayList<>();
+    List<Column> stored = new ArrayList<>();
     for (Column column : columns) {
-      output.add(new ScanColumn(column.name(), column.type(), false, output.size()));
+      DataType type =
+          format == TransferFormat.ORC ? column.type() : RecordedTypes.withoutZones(column.type());
+      stored.add(new Column(column.name(), type, ""));
+      output.add(new ScanColumn(column.name(), type, false, output.size()));
     }
-    ScanSpec scan = new ScanSpec(columns, output, List.of(), Map.of(), Optional.empty());
+    ScanSpec scan = new ScanSpec(stored, output, List.of(), Map.of(), Optional.empty());
     return switch (format) {
       case PARQUET ->
           ParquetReaders.open(

@@ -1,6 +1,5 @@
 package io.nyala.transfer.columnar;
 
-import io.nyala.cli.client.CommandException;
 import io.nyala.semantics.vector.Literals;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableName;
@@ -8,16 +7,12 @@ import io.nyala.spi.expression.ByteString;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.DataType;
-import io.nyala.spi.type.TimestampValue;
-import io.nyala.storage.avro.AvroFileWriter;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.FileWriter;
 import io.nyala.storage.format.OutputCompression;
 import io.nyala.storage.orc.OrcFileWriter;
-import io.nyala.storage.parquet.ParquetTableWriter;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.value.RowWriter;
-import io.nyala.transfer.value.ValueText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,28 +27,43 @@ public final class ColumnarWriter implements RowWriter {
   private static final int BATCH_ROWS = 1024;
   private static final long MAX_BATCH_BYTES = 8 << 20;
   private static final long WRITER_FLUSH_THRESHOLD_BYTES = 96 << 20;
-  private static final int NANOS_PER_MILLI = 1_000_000;
 
-  private final TransferFormat format;
   private final List<Column> columns;
   private final FileWriter writer;
   private final List<@Nullable Object[]> batch = new ArrayList<>();
   private long batchBytes;
   private boolean isFinished;
 
-  /** Creates the file, which must not exist. */
-  public ColumnarWriter(Path file, TransferFormat format, List<Column> columns) throws IOException {
-    this(file, format, columns, false);
+  /** Creates the writer of one format. */
+  interface FileCreator {
+    FileWriter create(LocalStorage storage, WriteSpec write, org.apache.hadoop.fs.Path path)
+        throws IOException;
+  }
+
+  /** Creates an ORC file, which must not exist. */
+  ColumnarWriter(Path file, List<Column> columns) throws IOException {
+    this(
+        file,
+        TransferFormat.ORC,
+        columns,
+        (storage, write, path) ->
+            OrcFileWriter.create(
+                storage.fileSystem(), storage.hadoop(), storage.config(), write, path));
   }
 
   /** Creates the ORC file of an import, which holds every timestamp but only Nyala must read. */
   public static ColumnarWriter forUpload(Path file, List<Column> columns) throws IOException {
-    return new ColumnarWriter(file, TransferFormat.ORC, columns, true);
+    return new ColumnarWriter(
+        file,
+        TransferFormat.ORC,
+        columns,
+        (storage, write, path) ->
+            OrcFileWriter.createForUpload(
+                storage.fileSystem(), storage.hadoop(), storage.config(), write, path));
   }
 
-  private ColumnarWriter(Path file, TransferFormat format, List<Column> columns, boolean isUpload)
+  ColumnarWriter(Path file, TransferFormat format, List<Column> columns, FileCreator creator)
       throws IOException {
-    this.format = format;
     this.columns = columns;
     LocalStorage storage = LocalStorage.create();
     WriteSpec write =
@@ -65,19 +75,7 @@ public final class ColumnarWriter implements RowWriter {
             withLowerCaseNames(columns),
             Map.of(OutputCompression.AVRO_CODEC, "deflate"));
     org.apache.hadoop.fs.Path path = new org.apache.hadoop.fs.Path(LocalStorage.location(file));
-    this.writer =
-        switch (format) {
-          case PARQUET ->
-              ParquetTableWriter.createForExport(
-                  storage.fileSystem(), storage.config(), write, path);
-          case AVRO -> AvroFileWriter.createForExport(storage.fileSystem(), write, path);
-          default ->
-              isUpload
-                  ? OrcFileWriter.createForUpload(
-                      storage.fileSystem(), storage.hadoop(), storage.config(), write, path)
-                  : OrcFileWriter.create(
-                      storage.fileSystem(), storage.hadoop(), storage.config(), write, path);
-        };
+    this.writer = creator.create(storage, write, path);
   }
 
   /**
@@ -93,7 +91,7 @@ public final class ColumnarWriter implements RowWriter {
   @Override
   public void write(@Nullable Object[] row) throws IOException {
     for (int i = 0; i < row.length; i++) {
-      countBytesAndCheckPrecision(row[i], columns.get(i));
+      countBytes(row[i]);
     }
     batch.add(row);
     if (batch.size() == BATCH_ROWS || batchBytes > MAX_BATCH_BYTES) {
@@ -101,35 +99,22 @@ public final class ColumnarWriter implements RowWriter {
     }
   }
 
-  /** Appends rows without the checks for Avro. Must not follow the writing of single rows. */
+  /** Appends rows. Must not follow the writing of single rows. */
   public void write(RowBatch rows) throws IOException {
     write(rows.vectors().stream().map(ColumnView::of).toArray(ColumnView[]::new), rows.size());
   }
 
-  /**
-   * Adds the estimated size of a value to {@code batchBytes}. Throws if the value is a timestamp
-   * that an Avro file would truncate.
-   */
-  private void countBytesAndCheckPrecision(@Nullable Object value, Column column) {
+  /** Adds the estimated size of a value to {@code batchBytes}. */
+  private void countBytes(@Nullable Object value) {
     batchBytes += Long.BYTES;
     if (value instanceof String text) {
       batchBytes += text.length();
     } else if (value instanceof ByteString bytes) {
       batchBytes += bytes.toByteArray().length;
     } else if (value instanceof List<?> elements) {
-      elements.forEach(element -> countBytesAndCheckPrecision(element, column));
+      elements.forEach(this::countBytes);
     } else if (value instanceof Map<?, ?> entries) {
-      entries.values().forEach(element -> countBytesAndCheckPrecision(element, column));
-    } else if (format == TransferFormat.AVRO
-        && value instanceof TimestampValue time
-        && time.nanos() % NANOS_PER_MILLI != 0) {
-      throw new CommandException(
-          "Column "
-              + column.name()
-              + " has the time "
-              + ValueText.of(DataType.TIMESTAMP, time)
-              + ", but Avro files keep only milliseconds. Cast the column to STRING, or "
-              + "export to Parquet or ORC");
+      entries.values().forEach(this::countBytes);
     }
   }
 

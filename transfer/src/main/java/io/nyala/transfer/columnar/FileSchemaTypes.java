@@ -11,6 +11,7 @@ import io.nyala.spi.type.DataType.UnionType;
 import io.nyala.spi.type.TypeNameParser;
 import io.nyala.storage.avro.schema.AvroTableSchema;
 import io.nyala.storage.format.FileField;
+import io.nyala.transfer.exported.RecordedTypes;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -95,10 +96,12 @@ final class FileSchemaTypes {
           footer.getFileMetaData().getSchema().getColumns().stream()
               .map(column -> column.getPrimitiveType())
               .iterator();
-      return ofParquet(
-          new FileField("", FileField.NO_FIELD_ID, FileField.Shape.STRUCT, fields),
-          leaves,
-          console);
+      return RecordedTypes.withRecordedZones(
+          ofParquet(
+              new FileField("", FileField.NO_FIELD_ID, FileField.Shape.STRUCT, fields),
+              leaves,
+              console),
+          footer.getFileMetaData().getKeyValueMetaData().get(RecordedTypes.KEY));
     }
   }
 
@@ -181,7 +184,8 @@ final class FileSchemaTypes {
         for (long i = 0; i < count; i++) {
           if (header.readString().equals(DataFileConstants.SCHEMA)) {
             Schema schema = AvroTableSchema.parse(header.readString());
-            return ofAvro("", schema, new HashSet<>(), console);
+            return RecordedTypes.withRecordedZones(
+                ofAvro("", schema, new HashSet<>(), console), schema.getProp(RecordedTypes.KEY));
           }
           header.skipBytes();
         }

@@ -1,15 +1,20 @@
 package io.nyala.transfer.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.cli.client.LoginOptions;
 import io.nyala.cli.client.Printable;
 import io.nyala.cli.client.QuotedSql;
 import io.nyala.transfer.TransferFormat;
+import io.nyala.transfer.encoding.EncodingNames;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.server.QueryExport;
+import io.nyala.transfer.write.CsvStyle;
 import io.nyala.transfer.write.ExportFile;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -45,7 +50,7 @@ final class ExportCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       description =
-          "File to write. Its extension determines the format; .gz compresses CSV, TSV and JSON.")
+          "File to write. Its extension determines the format; a further .gz, .bz2, .zst, .xz or .zip compresses CSV, TSV and JSON.")
   private Path path = Path.of("");
 
   @ArgGroup(multiplicity = "1")
@@ -67,6 +72,25 @@ final class ExportCommand implements Callable<Integer> {
       converter = ReadOptions.SeparatorConverter.class,
       description = "Separator of CSV fields (default: a comma).")
   private @Nullable Character separator;
+
+  @Option(
+      names = "--excel",
+      description =
+          "Write CSV that Excel opens by a double click in any region: UTF-16 with tabs. With --separator ',' or ';', which must be that of the reader's region, write UTF-8 with a byte order mark.")
+  private boolean isForExcel;
+
+  @Option(
+      names = "--encoding",
+      paramLabel = "<name>",
+      converter = EncodingNames.class,
+      description =
+          "Encoding of CSV, such as windows-1252 or cp932 (default: UTF-8). A character that it lacks is an error.")
+  private @Nullable Charset encoding;
+
+  @Option(
+      names = "--bom",
+      description = "Begin CSV in UTF-8 with a byte order mark. UTF-16 always has one.")
+  private boolean hasByteOrderMark;
 
   @Option(
       names = "--no-formula-guard",
@@ -129,9 +153,7 @@ final class ExportCommand implements Callable<Integer> {
                 () ->
                     new CommandException(
                         "The extension of " + path + " is not a known file format. Add --format"));
-    char fieldSeparator = separator != null ? separator : chosen == TransferFormat.TSV ? '\t' : ',';
-    ExportFile file =
-        new ExportFile(path, chosen, overwrites, fieldSeparator, !disablesFormulaGuard);
+    ExportFile file = new ExportFile(path, chosen, overwrites, csvStyle(chosen));
     file.requireWritable();
     String sql = tableOrQuery.sql();
     try (Connection connection = login.connect()) {
@@ -143,5 +165,27 @@ final class ExportCommand implements Callable<Integer> {
       console.print("Exported " + Printable.countWithNoun(count, "row") + " to " + path + ".");
     }
     return CommandLine.ExitCode.OK;
+  }
+
+  private CsvStyle csvStyle(TransferFormat chosen) {
+    boolean isCsv = chosen == TransferFormat.CSV || chosen == TransferFormat.TSV;
+    if (!isCsv
+        && (isForExcel || hasByteOrderMark || (encoding != null && !encoding.equals(UTF_8)))) {
+      throw new CommandException(
+          "--excel, --encoding and --bom apply only to CSV and TSV. Leave the option out, or write a file that ends with .csv");
+    }
+    if (isForExcel) {
+      if (encoding != null || disablesFormulaGuard) {
+        throw new CommandException(
+            "--excel chooses the encoding and guards formulas. Leave out --encoding and --no-formula-guard");
+      }
+      return CsvStyle.forExcel(separator);
+    }
+    return new CsvStyle(
+        separator != null ? separator : chosen == TransferFormat.TSV ? '\t' : ',',
+        !disablesFormulaGuard,
+        encoding != null ? encoding : UTF_8,
+        hasByteOrderMark,
+        false);
   }
 }

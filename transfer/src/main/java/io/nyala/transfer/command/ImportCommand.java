@@ -17,6 +17,7 @@ import io.nyala.transfer.load.ImportFiles;
 import io.nyala.transfer.load.ImportPlan;
 import io.nyala.transfer.load.RowPreview;
 import io.nyala.transfer.read.ReadOptions;
+import io.nyala.transfer.server.ImportRights;
 import io.nyala.transfer.server.TableLoader;
 import io.nyala.transfer.server.TargetLimits;
 import java.io.IOException;
@@ -54,7 +55,6 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"", "Example: nyala import sales.xlsx --table shop.sales --principal etl"})
 final class ImportCommand implements Callable<Integer> {
-  private static final int ACCESS_DENIED_ERROR_CODE = 40_000;
 
   private final ConsolePrompter console;
 
@@ -135,7 +135,10 @@ final class ImportCommand implements Callable<Integer> {
     try (ImportFiles files = new ImportFiles(readOptions);
         Connection connection = isDryRun && !login.hasServerOption() ? null : login.connect()) {
       TableLoader loader = connection == null ? null : new TableLoader(connection, quotedName);
-      List<Column> existing = loader == null ? List.of() : loader.describeColumns();
+      List<Column> existing =
+          connection == null
+              ? List.of()
+              : new ImportRights(connection, name, login).describeTarget(!isDryRun);
       if (!existing.isEmpty() && table == null) {
         throw new CommandException(
             "The table "
@@ -182,7 +185,7 @@ final class ImportCommand implements Callable<Integer> {
       TargetLimits limits,
       @Nullable Path converted)
       throws IOException {
-    readOptions.layout.targetColumns = existing.stream().map(Column::name).toList();
+    files.setTarget(existing, choices, overwrites);
     paths.forEach(path -> files.add(path, console));
     ImportPlan plan = new ImportPlan(files, existing, choices);
     noteColumnsMissingFromFiles(existing, plan.columns());
@@ -315,9 +318,6 @@ final class ImportCommand implements Callable<Integer> {
                 + name
                 + " has received either all rows or none. Check the table before you import again",
             e);
-      }
-      if (e.getErrorCode() == ACCESS_DENIED_ERROR_CODE && login.isSandboxDefaultUser()) {
-        throw new CommandException(e.getMessage() + ". In the sandbox, add --principal etl", e);
       }
       throw e;
     }

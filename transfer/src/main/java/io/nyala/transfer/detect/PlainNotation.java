@@ -17,7 +17,7 @@ final class PlainNotation {
   /** JSON has no dates, so a string counts as one if an export would write the date in this way. */
   private static final Pattern PLAIN_IN_TEXT =
       Pattern.compile(
-          "-?\\d+(\\.\\d+)?|NaN|-?Infinity"
+          "-?\\d+(\\.\\d+(E-?\\d+)?)?|NaN|-?Infinity"
               + "|\\d{4}-\\d\\d-\\d\\d( \\d\\d:\\d\\d:\\d\\d(\\.\\d*[1-9])?Z?)?");
 
   private PlainNotation() {}

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * The words that hint at the role of a row, in common languages. A word is only one piece of
  * evidence: the rules also work from the form and the sums of a table.
  */
-final class LayoutWords {
+public final class LayoutWords {
   private static final int MAX_LABEL_LENGTH = 60;
 
   private static final Set<String> TOTALS =
@@ -134,7 +134,7 @@ final class LayoutWords {
   }
 
   /** Returns whether the text has a word for a total, as "Report Total" has. */
-  static boolean mentionsTotal(String text) {
+  public static boolean mentionsTotal(String text) {
     List<String> words = wordsOfLabel(text);
     return words.stream().anyMatch(TOTALS::contains)
         || (!words.isEmpty() && WORDS_FOR_ALL.contains(words.get(0)))

@@ -2,6 +2,7 @@ package io.nyala.transfer.load;
 
 import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.spi.catalog.Column;
 import io.nyala.transfer.ScratchDirectory;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.archive.Unpacker;
@@ -22,7 +23,9 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Opens and holds the input files of an import. Closing this object deletes the temporary files.
@@ -31,6 +34,7 @@ public final class ImportFiles implements Closeable {
   private final ScratchDirectory scratch;
   private final ReadOptions options;
   private final Unpacker unpacker;
+  private ExportRecognizer exports = new ExportRecognizer(List.of(), Map.of(), false);
   private final List<IncomingFile> files = new ArrayList<>();
   private final List<XlsxWorkbook> workbooks = new ArrayList<>();
 
@@ -46,6 +50,16 @@ public final class ImportFiles implements Closeable {
   }
 
   /**
+   * Describes the target of the files that are added later.
+   *
+   * @param table the columns of the existing table; empty for a new table
+   */
+  public void setTarget(List<Column> table, ImportPlan.ColumnChoices choices, boolean overwrites) {
+    options.layout.targetColumns = table.stream().map(Column::name).toList();
+    exports = new ExportRecognizer(table, choices.types(), overwrites);
+  }
+
+  /**
    * Adds a file to the import and reads its schema. If the file declares no schema, all rows are
    * read to infer one. May ask the user.
    */
@@ -57,11 +71,19 @@ public final class ImportFiles implements Closeable {
   private void addUnpacked(Unpacker.NamedFile file) {
     ConsolePrompter console = file.console();
     runReadStep(
-        console, () -> files.add(open(new InputFile(file.path(), file.name(), console), console)));
+        console,
+        () -> {
+          Optional<CellTable> noRows = exports.findEmptyJson(file.path(), file.name());
+          files.add(
+              noRows.isPresent()
+                  ? new SchemalessFile(noRows.get(), options, console)
+                  : open(new InputFile(file.path(), file.name(), console), console));
+        });
   }
 
   private IncomingFile open(InputFile file, ConsolePrompter console) throws IOException {
-    TransferFormat format = file.detectFormat(options);
+    TransferFormat format = file.detectFormat(this.options);
+    ReadOptions options = exports.optionsFor(file, format, this.options);
     if (format.hasSchema()) {
       return new FileWithSchema(
           new ColumnarFile(file.uncompressedFile(), format, console), options, console);

@@ -246,6 +246,13 @@ public final class ImportPlan {
               .filter(column -> ColumnNames.normalize(column.name()).equals(name))
               .toList();
     }
+    int position =
+        ColumnNames.toDistinctNames(table.stream().map(Column::name).toList()).indexOf(name);
+    if (matches.isEmpty()
+        && position >= 0
+        && ColumnNames.normalize(table.get(position).name()).isEmpty()) {
+      matches = List.of(table.get(position)); // A heading such as # has become column_<position>.
+    }
     if (matches.size() != 1) {
       throw new CommandException(
           "The table has no column "

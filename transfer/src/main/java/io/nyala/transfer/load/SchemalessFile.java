@@ -29,6 +29,7 @@ final class SchemalessFile implements IncomingFile {
   private final boolean isHiveText;
   private final TableProfile profile;
   private final ConsolePrompter console;
+  private final List<DataType> recordedTypes;
   private final List<String> names = new ArrayList<>();
 
   /**
@@ -45,6 +46,7 @@ final class SchemalessFile implements IncomingFile {
     this.table = table;
     this.isHiveText = options.isHiveText;
     this.console = console;
+    this.recordedTypes = options.recordedTypes;
     this.profile = new TableProfile(options, index -> rulesOf(table, index, options), console);
     table.read(profile::add);
     List<String> headings = new ArrayList<>(table.headings());
@@ -103,12 +105,17 @@ final class SchemalessFile implements IncomingFile {
 
   @Override
   public DataType proposeType(int column) {
+    if (recordedTypes.size() == names.size()) {
+      return recordedTypes.get(column);
+    }
     return profile.proposeType(fileColumnIndexes.get(column), names.get(column));
   }
 
   @Override
   public boolean fitsDouble(int column) {
-    return profile.fitsDouble(fileColumnIndexes.get(column), names.get(column));
+    return (recordedTypes.size() == names.size()
+            && recordedTypes.get(column).equals(DataType.DOUBLE))
+        || profile.fitsDouble(fileColumnIndexes.get(column), names.get(column));
   }
 
   @Override

@@ -1,10 +1,12 @@
 package io.nyala.transfer.read;
 
+import io.nyala.spi.type.DataType;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.archive.ArchiveOptions;
 import io.nyala.transfer.encoding.EncodingNames;
 import java.nio.charset.Charset;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -158,6 +160,9 @@ public final class ReadOptions implements Cloneable {
 
   @CommandLine.Mixin public ArchiveOptions archives = new ArchiveOptions();
 
+  /** The types that an export has recorded for the columns of the file; empty for other files. */
+  public List<DataType> recordedTypes = List.of();
+
   /** Returns a shallow copy, whose fields can be changed for one file. */
   public ReadOptions copy() {
     try {
@@ -165,6 +170,18 @@ public final class ReadOptions implements Cloneable {
     } catch (CloneNotSupportedException e) {
       throw new AssertionError(e);
     }
+  }
+
+  /** Returns whether an option describes a file that an export cannot have written. */
+  public boolean contradictsExport() {
+    return hasNoQuotes
+        || (quote != null && quote != '"')
+        || escape != null
+        || (headerLine != null && headerLine != 1)
+        || layout.headerRows != null
+        || layout.lines.first() > 1
+        || centuryWindowStart != null
+        || values.givesOtherNotation();
   }
 
   /** Reads a separator that can be written, as that of an export. */

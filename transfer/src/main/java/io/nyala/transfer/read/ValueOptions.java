@@ -86,6 +86,14 @@ public final class ValueOptions {
         .toList();
   }
 
+  /** Returns whether an option gives a notation other than the decimal point and ISO dates. */
+  boolean givesOtherNotation() {
+    return decimalMarks.stream().anyMatch(mark -> mark.value() != DecimalMark.POINT)
+        || !dateOrders.isEmpty()
+        || !datePatterns.isEmpty()
+        || !epochs.isEmpty();
+  }
+
   /** Returns the rules for the column whose name the predicate accepts. */
   public ColumnRules rulesFor(Predicate<String> isColumn) {
     Predicate<@Nullable String> isOwn = column -> column != null && isColumn.test(column);

@@ -2,6 +2,7 @@ package io.nyala.transfer.server;
 
 import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.Printable;
 import io.nyala.cli.client.QuotedSql;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.expression.ByteString;
@@ -14,6 +15,7 @@ import io.nyala.transfer.value.CellConverter;
 import io.nyala.transfer.value.ValueText;
 import io.nyala.transfer.write.ExportFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
@@ -24,6 +26,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,12 +36,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a query and writes its result to a file. */
 public final class QueryExport {
+  private static final String EXACT_TEXT_SETTING = "nyala.result.exact.text";
   private static final Set<String> NESTED_TYPE_NAMES =
       Set.of("array", "map", "struct", "uniontype");
 
   private final Connection connection;
   private final String query;
   private final ConsolePrompter console;
+
+  /** Whether the server sends nested binary values in Base64, and times with a zone in UTC. */
+  private boolean getsExactText;
 
   public QueryExport(Connection connection, String query, ConsolePrompter console) {
     this.connection = connection;
@@ -57,11 +64,28 @@ public final class QueryExport {
   public long writeTo(ExportFile file) throws SQLException, IOException {
     try (Statement statement = connection.createStatement()) {
       statement.execute("SET hive.resultset.use.unique.column.names=false");
+      getsExactText = requestExactText(statement);
       try (ResultSet result = statement.executeQuery(query)) {
         List<Column> columns = columns(result.getMetaData());
         return file.write(columns, () -> result.next() ? readRow(result, columns) : null, console);
       }
     }
+  }
+
+  /** Returns false for Hive, and for versions of Nyala that lack the setting. */
+  private boolean requestExactText(Statement statement) throws SQLException {
+    try (ResultSet setting = statement.executeQuery("SET " + EXACT_TEXT_SETTING)) {
+      if (!setting.next() || !setting.getString(1).startsWith(EXACT_TEXT_SETTING + "=")) {
+        return false;
+      }
+    } catch (SQLException e) {
+      if (connection.isValid(0)) {
+        return false;
+      }
+      throw e;
+    }
+    statement.execute("SET " + EXACT_TEXT_SETTING + "=true");
+    return true;
   }
 
   private List<Column> columns(ResultSetMetaData result) throws SQLException {
@@ -119,23 +143,45 @@ public final class QueryExport {
 
   /**
    * Returns whether the server's text for a nested value of this type can be parsed. That is not
-   * the case for types that contain a union or a binary value. Binary values appear in the text as
+   * the case for types that contain a union. Nor is it for binary values that appear in the text as
    * raw bytes, which may look like delimiters.
    */
-  private static boolean isParsableFromText(DataType type) {
-    return type.kind() != TypeKind.BINARY
+  private boolean isParsableFromText(DataType type) {
+    return (getsExactText || type.kind() != TypeKind.BINARY)
         && type.kind() != TypeKind.UNION
-        && type.children().stream().allMatch(QueryExport::isParsableFromText);
+        && type.children().stream().allMatch(this::isParsableFromText);
   }
 
-  private static @Nullable Object[] readRow(ResultSet result, List<Column> columns)
-      throws SQLException {
+  private @Nullable Object[] readRow(ResultSet result, List<Column> columns) throws SQLException {
     @Nullable Object[] row = new Object[columns.size()];
     for (int i = 0; i < row.length; i++) {
       Object value = readValue(result, i + 1, columns.get(i).type());
       row[i] = result.wasNull() ? null : value;
+      boolean hasText =
+          value instanceof String || (value != null && columns.get(i).type().isNested());
+      if (hasText && getsExactText) {
+        requireUtf8(value instanceof String text ? text : result.getString(i + 1), result, i + 1);
+      }
     }
     return row;
+  }
+
+  /** Refuses a string with bytes that are not UTF-8, which the driver has replaced in the text. */
+  private static void requireUtf8(String text, ResultSet result, int index) throws SQLException {
+    if (text.indexOf('\uFFFD') >= 0
+        && !Arrays.equals(text.getBytes(StandardCharsets.UTF_8), result.getBytes(index))) {
+      String name = result.getMetaData().getColumnLabel(index);
+      throw new CommandException(
+          "Column "
+              + name
+              + " has bytes that are not UTF-8 in "
+              + Printable.quoted(text)
+              + ". In --query, keep the bytes with CAST("
+              + name
+              + " AS BINARY), or convert them with decode(CAST("
+              + name
+              + " AS BINARY), 'ISO-8859-1')");
+    }
   }
 
   private static @Nullable Object readValue(ResultSet result, int index, DataType type)

@@ -55,6 +55,9 @@ final class JsonTree {
     if (json.hasToken(JsonToken.VALUE_NULL)) {
       return null;
     }
+    if (json.hasToken(JsonToken.VALUE_NUMBER_FLOAT) && json.getText().equals("-0.0")) {
+      return -0.0;
+    }
     return json.currentToken().isNumeric() ? json.getDecimalValue() : json.getText();
   }
 }

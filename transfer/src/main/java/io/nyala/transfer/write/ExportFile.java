@@ -3,11 +3,10 @@ package io.nyala.transfer.write;
 import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.type.DataType;
-import io.nyala.spi.type.TypeKind;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.transfer.ScratchDirectory;
 import io.nyala.transfer.TransferFormat;
-import io.nyala.transfer.columnar.ColumnarWriter;
+import io.nyala.transfer.columnar.ColumnarExport;
 import io.nyala.transfer.value.RowWriter;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -22,21 +21,16 @@ import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The file that an export writes. The file is written in a hidden directory beside the target and
  * renamed when it is complete, so that readers never see a partial file.
- *
- * @param separator the separator of CSV and TSV fields
- * @param guardsFormulas whether CSV and TSV text that looks like a spreadsheet formula gets a
- *     leading apostrophe; see {@link FormulaGuard}
  */
-public record ExportFile(
-    Path path, TransferFormat format, boolean overwrites, char separator, boolean guardsFormulas) {
+public record ExportFile(Path path, TransferFormat format, boolean overwrites, CsvStyle csvStyle) {
   /** Supplies the rows. */
   public interface RowSupplier {
     /** Returns the next row of typed values; null at the end. */
@@ -54,9 +48,10 @@ public record ExportFile(
     if (!Files.isDirectory(path.toAbsolutePath().getParent())) {
       throw new CommandException("The directory of " + path + " does not exist. Create it first");
     }
-    if (TransferFormat.hasGzipExtension(path) && !format.isText()) {
+    if (ExportCompression.of(path) != ExportCompression.NONE && !format.isText()) {
       throw new CommandException(
-          "Only CSV, TSV and JSON can be written with gzip. Remove .gz from " + path);
+          "Only CSV, TSV and JSON can be compressed; the other formats have their own compression. Remove the last extension from "
+              + path);
     }
   }
 
@@ -72,14 +67,44 @@ public record ExportFile(
       Path partial = scratch.newPath();
       try (RowWriter writer = open(partial, withDistinctNames(columns, console), console)) {
         for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
+          if (!format.hasSchema()) {
+            requireNoNullKeys(columns, row, count + 1);
+          }
           writer.write(row);
           console.progress().show("Exporting", ++count, 0);
         }
         writer.finish();
+      } catch (NyalaException e) {
+        throw ColumnarExport.refusalError(format, e);
       }
       renameToTarget(partial);
     }
+    if (count == 0 && (format == TransferFormat.JSON || format == TransferFormat.JSONL)) {
+      console.note(
+          "JSON without rows has no column names, so it can be imported only into an existing table");
+    }
     return count;
+  }
+
+  /** Refuses a map with a NULL key, which JSON could only write as the text "null". */
+  private static void requireNoNullKeys(List<Column> columns, @Nullable Object[] row, long number) {
+    for (int i = 0; i < row.length; i++) {
+      if (columns.get(i).type().isNested() && hasNullKey(row[i])) {
+        throw new CommandException(
+            "Column "
+                + columns.get(i).name()
+                + " has a map with a NULL key in row "
+                + number
+                + ", which JSON cannot express. Export to ORC, or change the column with --query");
+      }
+    }
+  }
+
+  private static boolean hasNullKey(@Nullable Object value) {
+    return value instanceof Map<?, ?> map
+        ? map.entrySet().stream()
+            .anyMatch(entry -> entry.getKey() == null || hasNullKey(entry.getValue()))
+        : value instanceof List<?> list && list.stream().anyMatch(ExportFile::hasNullKey);
   }
 
   /**
@@ -112,33 +137,17 @@ public record ExportFile(
   private RowWriter open(Path file, List<Column> columns, ConsolePrompter console)
       throws IOException {
     return switch (format) {
-      case CSV, TSV -> new CsvRowWriter(openStream(file), columns, separator, guardsFormulas);
+      case CSV, TSV -> new CsvRowWriter(openStream(file), columns, csvStyle);
       case JSON, JSONL ->
           new JsonRowWriter(openStream(file), columns, format == TransferFormat.JSON);
       case XLSX, XLS -> new SheetRowWriter(file, format, columns);
-      case PARQUET, AVRO ->
-          new ColumnarWriter(file, format, withZonedTimestampsAsUtc(columns, console));
-      case ORC -> new ColumnarWriter(file, format, columns);
+      case PARQUET, AVRO, ORC -> ColumnarExport.create(file, format, columns, console);
     };
   }
 
   private OutputStream openStream(Path file) throws IOException {
-    OutputStream out = Files.newOutputStream(file);
-    return new BufferedOutputStream(
-        TransferFormat.hasGzipExtension(path) ? new GZIPOutputStream(out) : out);
-  }
-
-  private static List<Column> withZonedTimestampsAsUtc(
-      List<Column> columns, ConsolePrompter console) {
-    List<Column> stored = new ArrayList<>();
-    for (Column column : columns) {
-      boolean hasZone = column.type().kind() == TypeKind.TIMESTAMPLOCALTZ;
-      if (hasZone) {
-        console.note("Column " + column.name() + " is written as a TIMESTAMP in UTC");
-      }
-      stored.add(hasZone ? new Column(column.name(), DataType.TIMESTAMP, "") : column);
-    }
-    return stored;
+    OutputStream out = new BufferedOutputStream(Files.newOutputStream(file));
+    return new BufferedOutputStream(ExportCompression.of(path).compress(out, path, format));
   }
 
   private void renameToTarget(Path partial) throws IOException {

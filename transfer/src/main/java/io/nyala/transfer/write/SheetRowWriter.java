@@ -7,6 +7,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.transfer.TransferFormat;
+import io.nyala.transfer.exported.WorkbookMark;
 import io.nyala.transfer.value.FormulaGuard;
 import io.nyala.transfer.value.RowWriter;
 import io.nyala.transfer.value.ValueText;
@@ -89,6 +90,11 @@ final class SheetRowWriter implements RowWriter {
     if (columns.size() > limits.getMaxColumns()) {
       throw tooLargeError(Printable.countWithNoun(limits.getMaxColumns(), "column"));
     }
+    if (workbook instanceof HSSFWorkbook binary) {
+      WorkbookMark.write(binary, columns);
+    } else {
+      WorkbookMark.write((SXSSFWorkbook) workbook, columns);
+    }
     sheet.setDefaultColumnWidth(COLUMN_WIDTH);
     Row header = sheet.createRow(rowCount++);
     for (int i = 0; i < columns.size(); i++) {
@@ -150,9 +156,16 @@ final class SheetRowWriter implements RowWriter {
   }
 
   private static boolean fitsNumberCell(Object value, String text) {
-    return value instanceof Double real
-        ? Double.isFinite(real)
-        : new BigDecimal(text).stripTrailingZeros().precision() <= MAX_DIGITS_IN_NUMBER_CELL;
+    double stored = Double.parseDouble(text);
+    // A spreadsheet has no negative zero, and turns subnormal numbers into zero.
+    if (!Double.isFinite(stored)
+        || (Math.abs(stored) < Double.MIN_NORMAL && Double.compare(stored, 0.0) != 0)) {
+      return false;
+    }
+    BigDecimal number = new BigDecimal(text);
+    return BigDecimal.valueOf(stored).compareTo(number) == 0
+        && (value instanceof Double
+            || number.stripTrailingZeros().precision() <= MAX_DIGITS_IN_NUMBER_CELL);
   }
 
   private void setText(Cell cell, String text) {

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nyala.spi.catalog.Column;
 import io.nyala.transfer.ImportResult;
 import io.nyala.transfer.TransferFormat;
+import io.nyala.transfer.columnar.ColumnarExport;
 import io.nyala.transfer.columnar.ColumnarWriter;
 import io.nyala.transfer.value.CellConverter;
+import io.nyala.transfer.value.RowWriter;
 import io.nyala.transfer.value.ValueText;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -218,7 +220,9 @@ class DateFormsTest {
   void optionsApplyToFilesWithASchema() throws IOException {
     Path file = directory.resolve("a.parquet");
     List<Column> columns = ImportResult.table("t bigint", "d string", "n int");
-    try (ColumnarWriter writer = new ColumnarWriter(file, TransferFormat.PARQUET, columns)) {
+    try (RowWriter writer =
+        ColumnarExport.create(
+            file, TransferFormat.PARQUET, columns, ImportResult.silentConsole())) {
       writer.write(new Object[] {1_706_698_245_123L, "01/02/2024", -1L});
       writer.finish();
     }
@@ -232,8 +236,12 @@ class DateFormsTest {
   void exportedFilesKeepDaysBeforeTheGregorianReform(TransferFormat format) throws IOException {
     Path file = directory.resolve("a." + format.name().toLowerCase(Locale.ROOT));
     List<String> days = List.of("0001-01-01", "1500-03-01", "1582-10-05", "1582-10-14");
-    try (ColumnarWriter writer =
-        new ColumnarWriter(file, format, ImportResult.table("d date", "t array<timestamp>"))) {
+    try (RowWriter writer =
+        ColumnarExport.create(
+            file,
+            format,
+            ImportResult.table("d date", "t array<timestamp>"),
+            ImportResult.silentConsole())) {
       for (String text : days) {
         LocalDate day = LocalDate.parse(text);
         writer.write(

@@ -6,19 +6,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.cli.client.ProgressBar;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.type.DataType;
 import io.nyala.transfer.ImportResult;
 import io.nyala.transfer.TransferFormat;
+import io.nyala.transfer.exported.RecordedTypes;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.CellConverter;
 import io.nyala.transfer.value.Notation;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -27,10 +34,12 @@ import org.apache.poi.ss.usermodel.Row;
 import org.apache.poi.ss.usermodel.Workbook;
 import org.apache.poi.ss.usermodel.WorkbookFactory;
 import org.apache.poi.util.TempFile;
+import org.apache.poi.xssf.usermodel.XSSFWorkbook;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -74,7 +83,7 @@ class ExportFileTest {
   private static ExportFile target(Path path, boolean overwrites) {
     TransferFormat format = TransferFormat.fromFileName(path).orElseThrow();
     return new ExportFile(
-        path, format, overwrites, format == TransferFormat.TSV ? '\t' : ',', true);
+        path, format, overwrites, CsvStyle.of(format == TransferFormat.TSV ? '\t' : ','));
   }
 
   private static ConsolePrompter silent() {
@@ -219,8 +228,15 @@ class ExportFileTest {
   void refusesValuesThatTheFormatWouldCut() {
     List<Column> columns = ImportResult.table("at timestamp", "s string");
     assertThatThrownBy(
-            () -> export("a.avro", columns, rows(columns, row("2024-01-01 00:00:00.000001"))))
-        .hasMessageContaining("only milliseconds");
+            () -> export("a.avro", columns, rows(columns, row("2262-12-31 00:00:00.000000001"))))
+        .hasMessageContaining("cannot be exported as avro")
+        .hasMessageNotContaining("Iceberg");
+    List<Column> map = ImportResult.table("m map<string,int>");
+    List<@Nullable Object[]> nullKey =
+        List.<Object[]>of(new Object[] {Collections.singletonMap(null, 1L)});
+    for (String name : List.of("a.csv", "a.json", "a.xlsx", "a.parquet", "a.avro")) {
+      assertThatThrownBy(() -> export(name, map, nullKey)).hasMessageContaining("NULL key");
+    }
     assertThatThrownBy(
             () -> export("a.xlsx", columns, rows(columns, row(null, "x".repeat(32_768)))))
         .hasMessageContaining("32,767 characters");
@@ -261,5 +277,91 @@ class ExportFileTest {
     } finally {
       Files.delete(spilled);
     }
+  }
+
+  private Path exportText(String name, CsvStyle style, String text)
+      throws IOException, SQLException {
+    Iterator<@Nullable Object[]> rows = rows(TEXT_AND_NUMBER, row(text, "1")).iterator();
+    Path path = directory.resolve(name);
+    new ExportFile(path, TransferFormat.CSV, false, style)
+        .write(TEXT_AND_NUMBER, () -> rows.hasNext() ? rows.next() : null, silent());
+    return path;
+  }
+
+  private static CsvStyle encodedIn(String encoding) {
+    return new CsvStyle(',', true, Charset.forName(encoding), false, false);
+  }
+
+  @Test
+  void csvForExcelHasAByteOrderMarkAndNoSeparatorLine() throws IOException, SQLException {
+    assertThat(exportText("a.csv", CsvStyle.forExcel(null), "é"))
+        .hasBinaryContent("\ufeff\"'=a\"\tb\r\n\"é\"\t1\r\n".getBytes(StandardCharsets.UTF_16LE));
+    assertThat(exportText("b.csv", CsvStyle.forExcel(';'), "é"))
+        .hasBinaryContent("\ufeff\"'=a\";b\r\n\"é\";1\r\n".getBytes(StandardCharsets.UTF_8));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"windows-1250,Gdańsk", "windows-31j,髙①", "UTF-16,😀", "UTF-16BE,😀", "UTF-32,😀"})
+  void csvInAnotherEncodingComesBack(String encoding, String text)
+      throws IOException, SQLException {
+    Path file = exportText("a.csv", encodedIn(encoding), text);
+    assertThat(ImportResult.of(file, "--encoding", encoding).rows()).containsExactly(text + "|1");
+  }
+
+  @Test
+  void aCharacterThatTheEncodingLacksIsAnError() {
+    assertThatThrownBy(() -> exportText("a.csv", encodedIn("windows-1252"), "Gdańsk"))
+        .hasMessageContaining("character 'ń' in row 1");
+    // Java would write the yen sign as a backslash.
+    assertThatThrownBy(() -> exportText("a.csv", encodedIn("Shift_JIS"), "¥"))
+        .hasMessageContaining("lacks");
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a.csv.7z", "a.csv.lz4", "a.tar.gz", "a.parquet.zip"})
+  void refusesANameThatPromisesAnotherCompression(String name) {
+    TransferFormat format = TransferFormat.fromFileName(name).orElse(TransferFormat.CSV);
+    assertThatThrownBy(
+            new ExportFile(directory.resolve(name), format, false, CsvStyle.of(','))
+                ::requireWritable)
+        .hasMessageContaining("compress");
+  }
+
+  @Test
+  void anExportedTotalIsDataUnlessTheUserSaysOtherwise() throws IOException, SQLException {
+    List<Column> columns = ImportResult.table("region string", "note string", "amount int");
+    List<@Nullable Object[]> rows =
+        rows(columns, row("North", "a", "1"), row("South", "b", "2"), row("Total", null, "3"));
+    Path csv = export("a.csv", columns, rows);
+    assertThat(ImportResult.of(List.of(csv), columns, null).rows()).hasSize(3);
+    assertThat(ImportResult.of(export("a.xlsx", columns, rows)).rows()).hasSize(3);
+    assertThatThrownBy(() -> ImportResult.of(csv)).hasMessageContaining("may be a total");
+    assertThat(ImportResult.of(csv, "--extra-rows", "keep").rows()).hasSize(3);
+    assertThat(ImportResult.of(csv, "--extra-rows", "skip").rows()).hasSize(2);
+  }
+
+  @Test
+  void aWorkbookThatAnotherProgramHasSavedLosesItsRecordedTypes() throws IOException, SQLException {
+    List<Column> columns = ImportResult.table("n tinyint");
+    Path file = export("a.xlsx", columns, rows(columns, row("1")));
+    assertThat(ImportResult.of(file).columns()).containsExactly("n tinyint");
+    Path saved = directory.resolve("saved.xlsx");
+    try (XSSFWorkbook workbook =
+            new XSSFWorkbook(new ByteArrayInputStream(Files.readAllBytes(file)));
+        OutputStream out = Files.newOutputStream(saved)) {
+      workbook.getProperties().getExtendedProperties().setApplication("Microsoft Excel");
+      workbook.write(out);
+    }
+    assertThat(ImportResult.of(saved).columns()).containsExactly("n bigint");
+  }
+
+  @Test
+  void recordedTypesOfExistingFilesStayReadable() {
+    assertThat(RecordedTypes.decode("id=int,unit+price=decimal%289%2C2%29"))
+        .containsExactly(
+            new Column("id", DataType.INT, ""),
+            new Column("unit price", new DataType.DecimalType(9, 2), ""));
+    assertThat(RecordedTypes.decode("id=%")).isEmpty();
   }
 }

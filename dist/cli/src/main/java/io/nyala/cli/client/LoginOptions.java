@@ -93,6 +93,11 @@ public final class LoginOptions {
     return url == null && principal == null;
   }
 
+  /** Returns whether the command connects to the sandbox. */
+  public boolean isSandbox() {
+    return url == null;
+  }
+
   public Optional<String> database() {
     return Optional.ofNullable(database);
   }

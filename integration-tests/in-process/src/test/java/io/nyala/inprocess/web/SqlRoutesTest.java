@@ -206,6 +206,11 @@ final class SqlRoutesTest {
     assertThat(server.compiled).hasSize(compilations);
     tab.rows("SELECT 'a\",\\nb' AS x");
     assertThat(server.web.get("alice", tab.downloadPath()).body()).endsWith("\"a\"\",\nb\"\r\n");
+    tab.rows("SELECT CAST(NULL AS INT) AS x, CAST(NULL AS STRING) AS y");
+    assertThat(server.web.get("alice", tab.downloadPath()).body()).endsWith("\r\n\\N,\r\n");
+    tab.rows("SELECT \"'=1\" AS x, CAST('-Infinity' AS DOUBLE) AS y");
+    assertThat(server.web.get("alice", tab.downloadPath()).body())
+        .endsWith("\"''=1\",\"'-Infinity\"\r\n");
     tab.rows("SELECT 1 AS x WHERE false");
     assertThat(server.web.get("alice", tab.downloadPath()).body()).isEqualTo("\uFEFF\"x\"\r\n");
   }

@@ -40,6 +40,10 @@ final class ImportExportTest {
         Outcome denied = run("import", "prices.csv", "--table", TABLE, "--principal", "audrey");
         assertThat(denied.output()).contains("does not have [UPDATE] privilege");
         assertThat(denied.status()).isEqualTo(1);
+        assertThat(denied.output()).as("no preview before the refusal").doesNotContain("decimal");
+        assertThat(run("import", "prices.csv").output())
+            .contains("needs CREATE", "--principal etl")
+            .doesNotContain("SELECT", "decimal");
 
         String query = "SELECT *, array(valid_from) AS days FROM " + TABLE + " ORDER BY valid_from";
         assertThat(run("export", "out.csv", "--query", query, "--principal", "audrey"))
@@ -51,6 +55,36 @@ final class ImportExportTest {
                 ",2024-02-01,-2.00,\"[\"\"2024-02-01\"\"]\"");
       } finally {
         etl.execute("DROP TABLE IF EXISTS " + TABLE);
+      }
+    }
+  }
+
+  @Test
+  void anExportComesBackThroughTheServer() throws IOException, InterruptedException, SQLException {
+    // Both times are 02:30 in Berlin.
+    String query =
+        """
+        SELECT '=1' AS s, array(unhex('5D2CFF'), NULL) AS b, array(-0.0D, 1.5D) AS d,
+          named_struct('t', CAST(t AS TIMESTAMP WITH LOCAL TIME ZONE)) AS z
+        FROM (SELECT explode(array('2024-10-27 00:30:00 UTC', '2024-10-27 01:30:00 UTC')) AS t) x
+        ORDER BY t""";
+    String table = "default.exported_again";
+    try (TestClient etl = TestClient.of("etl")) {
+      try {
+        assertThat(run("export", "a.xlsx", "-e", query, "--time-zone=Europe/Berlin"))
+            .isEqualTo(new Outcome(0, "Exported 2 rows to a.xlsx.\n"));
+        assertThat(run("import", "a.xlsx", "--table", table, "--principal=etl").output())
+            .contains("with 2 rows");
+        assertThat(run("export", "b.jsonl", "--table", table, "--principal=etl").status()).isZero();
+        String row =
+            "{\"s\":\"=1\",\"b\":[\"XSz/\",null],\"d\":[-0.0,1.5],\"z\":{\"t\":\"2024-10-27 %s:30:00Z\"}}";
+        assertThat(Files.readAllLines(directory.resolve("b.jsonl")))
+            .containsExactlyInAnyOrder(row.formatted("00"), row.formatted("01"));
+        assertThat(
+                run("export", "c.csv", "-e", "SELECT CAST(unhex('4BF6') AS STRING) AS s").output())
+            .contains("not UTF-8");
+      } finally {
+        etl.execute("DROP TABLE IF EXISTS " + table);
       }
     }
   }

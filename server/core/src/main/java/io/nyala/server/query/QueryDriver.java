@@ -654,7 +654,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     QueryPlanning planning = plans.queryPlanning(() -> analysis, plannerContext, scope.context());
     PlanDraft draft = planning.firstDraft();
     PlannedQuery provisional = draft.planned();
-    ResultSchema schema = QueryPlans.resultSchema(analysis, settings.zone());
+    ResultSchema schema = QueryPlans.resultSchema(analysis, settings.zone()).withTextOf(settings);
     GrantedAccess access = requiredAccess(analysis, provisional);
     boolean isPlanVisible = PlanVisibility.isVisible(analysis, provisional, plannerContext);
     Optional<StatementLineage> lineage = LineageCapture.ofQuery(analysis, scope.listener());

@@ -103,6 +103,11 @@ public enum SessionSetting {
       "Size parameter k of the KLL sketches that store histograms. A larger value gives more"
           + " accurate but larger histograms.",
       ValueKind.SKETCH_SIZE),
+  EXACT_RESULT_TEXT(
+      "nyala.result.exact.text",
+      "false",
+      "Whether results show times with a zone in UTC, and BINARY inside nested values as quoted Base64. Hive's text for these values is ambiguous. nyala export sets it.",
+      ValueKind.FLAG),
   UNIQUE_COLUMN_NAMES(
       "hive.resultset.use.unique.column.names",
       "true",

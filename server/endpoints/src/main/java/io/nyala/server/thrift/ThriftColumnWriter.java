@@ -287,7 +287,8 @@ final class ThriftColumnWriter {
   }
 
   private void writeNested(FlatVector vector, int @Nullable [] ids, Slice slice) {
-    NestedValueFormatter printer = new NestedValueFormatter(page.schema().zone());
+    NestedValueFormatter printer =
+        new NestedValueFormatter(page.schema().zone(), page.schema().encodesNestedBinary());
     VectorView view = VectorView.of(vector);
     for (int row = slice.from(); row < slice.to(); row++) {
       int i = valueIndex(ids, row);

@@ -64,25 +64,29 @@ public final class AvroFileWriter implements FileWriter {
   /**
    * Creates the file and writes its header.
    *
-   * @param icebergSchema the schema for a file of an Iceberg table; null for a Hive table
+   * @param givenSchema the schema for a file of an Iceberg table or an export; null for a Hive
+   *     table
    */
   private AvroFileWriter(
       FileSystem fileSystem,
       WriteSpec write,
       Path path,
-      @Nullable Schema icebergSchema,
+      @Nullable Schema givenSchema,
       ValueEncoder.TimeEncoding times)
       throws IOException {
-    boolean isIceberg = icebergSchema != null;
+    boolean isSchemaGiven = givenSchema != null;
     Map<String, String> properties =
         write.storage().withTableParameters(write.tableParameters()).serdeProperties();
     Schema schema =
-        isIceberg ? icebergSchema : AvroWriteSchema.of(write.table(), write.columns(), properties);
+        isSchemaGiven
+            ? givenSchema
+            : AvroWriteSchema.of(write.table(), write.columns(), properties);
     List<String> names = write.columns().stream().map(Column::name).toList();
     this.fieldEncoders = new ValueEncoder[schema.getFields().size()];
     this.columnIndexByField = new int[fieldEncoders.length];
     for (Schema.Field field : schema.getFields()) {
-      int column = isIceberg ? field.pos() : names.indexOf(field.name().toLowerCase(Locale.ROOT));
+      int column =
+          isSchemaGiven ? field.pos() : names.indexOf(field.name().toLowerCase(Locale.ROOT));
       Column source =
           column >= 0 ? write.columns().get(column) : nullablePartitionColumn(write, schema, field);
       columnIndexByField[field.pos()] = column;
@@ -120,10 +124,21 @@ public final class AvroFileWriter implements FileWriter {
     return new AvroFileWriter(fileSystem, write, path, null, ValueEncoder.TimeEncoding.HIVE);
   }
 
-  /** Creates a file outside of any table. It has the ISO calendar that Avro specifies. */
-  public static AvroFileWriter createForExport(FileSystem fileSystem, WriteSpec write, Path path)
+  /**
+   * Creates a file outside of any table. It has the ISO calendar that Avro specifies.
+   *
+   * @param schema has one field for each column of {@code write}, in the same order
+   * @param hasFineTimes whether the schema's timestamps are in microseconds or nanoseconds
+   */
+  public static AvroFileWriter createForExport(
+      FileSystem fileSystem, WriteSpec write, Path path, Schema schema, boolean hasFineTimes)
       throws IOException {
-    return new AvroFileWriter(fileSystem, write, path, null, ValueEncoder.TimeEncoding.ISO);
+    return new AvroFileWriter(
+        fileSystem,
+        write,
+        path,
+        schema,
+        hasFineTimes ? ValueEncoder.TimeEncoding.ICEBERG : ValueEncoder.TimeEncoding.ISO);
   }
 
   /**

@@ -175,6 +175,12 @@ public final class ParquetTableWriter implements FileWriter {
     }
   }
 
+  /** Adds entries to the key-value metadata of the file's footer, and returns this writer. */
+  public ParquetTableWriter addMetadata(Map<String, String> entries) {
+    metadata.putAll(entries);
+    return this;
+  }
+
   /** Adapts an already open stream to the output file interface of the Parquet library. */
   private record OpenOutputFile(FSDataOutputStream stream, long defaultBlockSize)
       implements OutputFile {

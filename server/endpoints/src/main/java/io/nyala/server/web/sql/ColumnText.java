@@ -10,7 +10,6 @@ import io.nyala.server.statement.ResultSchema;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.VectorBatch;
 import java.nio.ByteBuffer;
-import java.time.ZoneId;
 import java.util.Base64;
 
 /**
@@ -24,17 +23,17 @@ final class ColumnText {
   private final ByteRange bytes = new ByteRange();
   private final Int128 decimal = new Int128();
 
-  private ColumnText(DataType type, VectorView values, ZoneId zone) {
+  private ColumnText(DataType type, VectorView values, ResultSchema schema) {
     this.type = type;
     this.values = values;
-    this.formatter = new NestedValueFormatter(zone);
+    this.formatter = new NestedValueFormatter(schema.zone(), schema.encodesNestedBinary());
   }
 
   static ColumnText[] of(ResultSchema schema, VectorBatch batch) {
     ColumnText[] columns = new ColumnText[schema.columns().size()];
     for (int i = 0; i < columns.length; i++) {
       DataType type = schema.columns().get(i).type();
-      columns[i] = new ColumnText(type, VectorView.of(batch.column(i)), schema.zone());
+      columns[i] = new ColumnText(type, VectorView.of(batch.column(i)), schema);
     }
     return columns;
   }

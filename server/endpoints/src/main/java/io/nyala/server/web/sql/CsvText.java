@@ -60,13 +60,16 @@ public final class CsvText {
   }
 
   private void appendRow(ColumnText[] columns, boolean[] isNumeric, int row) {
+    if (hasOnlyNulls(columns, row)) {
+      out.append("\\N"); // Readers skip a line that has only commas.
+    }
     for (int i = 0; i < columns.length; i++) {
       if (i > 0) {
         out.append((byte) ',');
       }
       if (!columns[i].isNull(row)) {
         columns[i].write(row, value);
-        if (isNumeric[i]) {
+        if (isNumeric[i] && !isNegativeInfinity()) {
           out.append(value.array(), 0, value.size());
         } else {
           appendValueAsText();
@@ -74,6 +77,20 @@ public final class CsvText {
       }
     }
     endLine();
+  }
+
+  private static boolean hasOnlyNulls(ColumnText[] columns, int row) {
+    for (ColumnText column : columns) {
+      if (!column.isNull(row)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns whether the number is the one that a spreadsheet would read as a formula. */
+  private boolean isNegativeInfinity() {
+    return value.size() > 1 && value.array()[0] == '-' && value.array()[1] == 'I';
   }
 
   private void endLine() {
@@ -96,11 +113,17 @@ public final class CsvText {
     out.append((byte) '"');
   }
 
-  /** Skips spaces and control characters, because spreadsheets may trim them. */
+  /**
+   * Skips spaces and control characters, because spreadsheets may trim them. Skips apostrophes too:
+   * {@code nyala import} removes one from such text, and must find the one that is added here.
+   */
   private boolean looksLikeFormula() {
     byte[] bytes = value.array();
     int i = 0;
-    while (i < value.size() && bytes[i] >= 0 && bytes[i] <= ' ') {
+    while (i < value.size() && ((bytes[i] >= 0 && bytes[i] <= ' ') || bytes[i] == '\'')) {
+      if (bytes[0] == '\'' && (bytes[i] == '\t' || bytes[i] == '\r' || bytes[i] == '\n')) {
+        return true;
+      }
       i++;
     }
     if (i == value.size()) {
