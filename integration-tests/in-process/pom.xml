@@ -30,6 +30,8 @@
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-failover</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-services</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-endpoints</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-flight</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.arrow</groupId><artifactId>flight-sql-jdbc-driver</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-transport</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-planner</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -54,7 +54,14 @@ final class InsertAnalyzer {
     this.analysisContext = analysisContext;
     this.partitionValueEvaluator =
         new PartitionValueEvaluator(
-            value -> PartitionValueAnalyzer.evaluate(analysisContext, value));
+            value ->
+                analysisContext
+                        .plannerContext()
+                        .parameterTypes()
+                        .filter(types -> types.isMarker(value))
+                        .isPresent()
+                    ? new SqlExpression.NullLiteral(value.location())
+                    : PartitionValueAnalyzer.evaluate(analysisContext, value));
     this.constraintAnalyzer = new ConstraintAnalyzer(analysisContext);
   }
 

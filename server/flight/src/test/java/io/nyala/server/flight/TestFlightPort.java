@@ -96,7 +96,7 @@ public final class TestFlightPort implements AutoCloseable {
   }
 
   /** The user bob is one of the analysts, whom hue may impersonate. */
-  static IdentityResolver identities() {
+  public static IdentityResolver identities() {
     Configuration hadoop = new Configuration(false);
     hadoop.set("hadoop.proxyuser.hue.hosts", "127.0.0.0/8");
     hadoop.set("hadoop.proxyuser.hue.groups", "analysts");
