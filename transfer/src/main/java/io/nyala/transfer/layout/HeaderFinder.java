@@ -50,6 +50,11 @@ final class HeaderFinder {
     if (earlierTable != null) {
       return askForTable(earlierTable, index);
     }
+    if (!row.hasValues() && index + 2 < rows.size() && isHeaderBelowTitle(index + 1)) {
+      return console.ask(
+          TWO_CANDIDATES,
+          List.of(bounds.headerChoice(rows.get(index + 1)), bounds.headerChoice(row)));
+    }
     if (verdict != Verdict.HEADER) {
       return decideAboutData(index, verdict);
     }
@@ -162,7 +167,8 @@ final class HeaderFinder {
         && !first.isFact()
         && !first.isComment()
         && rows.get(index).hasValues()
-        && judge(index) != Verdict.HEADER
+        && (judge(index) != Verdict.HEADER
+            || HeaderEvidence.judge(row, shapesBelow(start)) == Verdict.DATA)
         && judge(start) == Verdict.HEADER;
   }
 
@@ -179,13 +185,7 @@ final class HeaderFinder {
             && (judge(start) != Verdict.HEADER
                 || comment.headingCount() > row.headingCount()
                     && !shapesBelow(start).hasValueColumns());
-    return isHeader
-            || (comment.filled == 1
-                && row.filled == 1
-                && judge(start) != Verdict.HEADER
-                && !comment.text(0).contains(" "))
-        ? start - 1
-        : start;
+    return isHeader ? start - 1 : start;
   }
 
   /** Prefers a later row of words that names more columns, as the row below group headings does. */
@@ -209,6 +209,18 @@ final class HeaderFinder {
       }
     }
     return best;
+  }
+
+  /** In a table of one or two columns, a title can fill as many cells as the header. */
+  private boolean isHeaderBelowTitle(int index) {
+    RowShape row = rows.get(index);
+    RowShape title = rows.get(index - 1);
+    return row.followsBlank()
+        && row.filled == title.filled
+        && row.filled <= 2
+        && !row.hasValues()
+        && (row.headingCount() > title.headingCount()
+            || shapesBelow(index).misfits(row).findAny().isPresent());
   }
 
   /** Returns whether the row directly above a header has as good a claim as the header. */

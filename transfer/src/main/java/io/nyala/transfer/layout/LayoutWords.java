@@ -56,7 +56,7 @@ public final class LayoutWords {
           condition content continent cost count country county course currency customer date day
           definition department desc description destination detail disease district division
           domain drug element email employee entity event example extension facility family
-          feature field file filename firstname format function gender gene genre grade group
+          feature field file filename firstname format from function gender gene genre grade group
           header host id identifier index industry input institution instrument iso item job
           journal key keyword kind label lang language lastname lat latitude level link locale
           location lon longitude mail manufacturer meaning message method model month municipality

@@ -180,8 +180,13 @@ final class RowShape {
     return headingCount() * 2 >= Math.min(filled, MAX_COLUMNS);
   }
 
+  /** Returns false for a row such as "#ff0000,red", whose first value begins like a comment. */
   boolean isComment() {
-    return text(0).startsWith("#") || text(0).startsWith("//");
+    String text = text(0);
+    return text.startsWith("# ")
+        || text.startsWith("##")
+        || text.startsWith("// ")
+        || (text.startsWith("#") && filled == 1 && !text.matches("#\\w+"));
   }
 
   /** Returns whether the row states a fact about the file, such as "Exported on:,2024-01-31". */

@@ -278,8 +278,8 @@ final class TotalFinder {
       needsAllSums |= hasSkippedRows && below.isExceededBy(firstRow.numbers());
       if ((bits > 0 && bits + (isUnusual ? BITS_OF_UNUSUAL_FORM : 0) >= BITS_FOR_OUTER_ROW + 1)
           || (firstRow.label() != Label.NONE && below.matchedAddends(firstRow.numbers()) > 1)
-          || (firstRow.label() == Label.EXACT
-              && (isUnusual || below.isToppedBy(firstRow.numbers())))) {
+          || (firstRow.label() == Label.EXACT && isUnusual)
+          || (firstRow.label() != Label.NONE && below.isToppedBy(firstRow.numbers()))) {
         report(firstRow.row(), firstRow.label(), isUnusual, false);
       }
     }

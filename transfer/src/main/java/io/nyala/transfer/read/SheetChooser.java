@@ -97,7 +97,10 @@ final class SheetChooser {
     if (sheets.isEmpty()) {
       throw console.error("All sheets of the workbook are empty");
     }
-    sheets.sort(Comparator.comparingInt(Sheet::likelihood).reversed());
+    sheets.sort(
+        Comparator.comparingInt(Sheet::likelihood)
+            .reversed()
+            .thenComparing(sheet -> NAME_OF_NOTES.matcher(sheet.name()).matches()));
     Sheet best = sheets.get(0);
     if (sheets.size() == 1) {
       return best.grid();

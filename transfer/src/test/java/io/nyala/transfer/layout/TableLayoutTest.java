@@ -84,6 +84,7 @@ class TableLayoutTest {
       x\ty / g1\t1.5\t2.5 / g2\t3.5\t4.5 => row_name x y 2
       id,name,n / 1,a,4 / 2,b,9 / 3,, => id name n 3
       name,n / a,4 / b,9 / / Notes, / 1 The figures are provisional, => name n 2
+      name,score, / Ann,4, / Bob,5,late / Cy,absent,was ill => name score c3 3
       film,n / Up,3 / Heat,8 / Total Recall,4 => film n 3
       name,ref,n / a,x,10 / b,y,20 / c,z,35 / Total,,65 => name ref n 3
       id,n / 1,10 / 2,25 / ---,--- / Total,35 / / Source: our shop => id n 2
@@ -110,6 +111,8 @@ class TableLayoutTest {
       x,y / 12,7 / 31,5 / 43,12 => --extra-rows skip => x y 2
       item;n / a;1.200,50 / b;20,25 / ;1.220,75 => --extra-rows skip => item n 2
       area,n / World,650 / a,310 / b,205 / c,135 => --extra-rows skip => area n 3
+      field,n / All fields,90 / Science,60 / Biology,35 / Physics,24 / Arts,30 => --extra-rows skip => field n 4
+      Report of May / / amount / 1.5 / 2.5 => --header-line 3 => amount 2
       area,n / Total,700 / a,310 / b,205 / c,135 => --extra-rows skip => area n 3
       area,item,n / N,a,11 / N,b,20 / N,,31 / S,a,5 / S,b,8 / S,,13 / ,,44 => --extra-rows skip => area item n 4
       item,n / a,1 / b,2 / Subtotal,3 / c,4 / d,4 => --extra-rows skip => item n 4
