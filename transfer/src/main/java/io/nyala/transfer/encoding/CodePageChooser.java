@@ -40,7 +40,8 @@ public final class CodePageChooser {
     private final CodePage page;
     private final List<String> words;
     private final int[] faultsByWord;
-    private final int misspellings;
+    private final boolean isOrdinaryWestern;
+private final int misspellings;
     private final int foreignLetters;
 
     /** The detector's confidence, from 0 to 100. */
@@ -51,7 +52,8 @@ public final class CodePageChooser {
       this.words = words;
       this.confidence = confidence;
       int[] foreign = spelling.countForeignLetters(words, pages);
-      int[] misspelled = words.stream().mapToInt(Spelling::countMisspellings).toArray();
+      this.isOrdinaryWestern = page == CodePage.WESTERN && Spelling.isOrdinaryWestern(words);
+    int[] misspelled = words.stream().mapToInt(word -> Spelling.countMisspellings(word, isOrdinaryWestern)).toArray();
       this.foreignLetters = Arrays.stream(foreign).sum();
       this.misspellings = Arrays.stream(misspelled).sum();
       this.faultsByWord = new int[words.size()];
@@ -172,7 +174,7 @@ public final class CodePageChooser {
       return lead >= (best.page.isRare() ? 3 : 2) + best.disputedFaults(other) / 2;
     }
     return lead > best.disputedFaults(other) / 8
-        || (lead >= 0 && best.misspellings == 0 && Spelling.isOrdinaryWestern(best.words));
+        || (lead >= 0 && best.misspellings == 0 && best.isOrdinaryWestern);
   }
 
   /** The best reading is not good enough if the file mixes encodings, or has one that we lack. */

@@ -47,15 +47,19 @@ final class Spelling {
                   + LATIN
                   + "])[\\p{M}\u200e\u200f]",
               "^[…×]\\p{Ll}{3}|(?<=\\p{Ll})–(?=[aeiou])|—n$|^\\p{L}—\\p{Ll}",
-              // changes of case or of the script within a word
-              "(?<=\\p{Ll})(?<!µ)[\\p{Lu}&&\\P{ASCII}]|(?<=[\\p{Ll}&&\\P{ASCII}&&[^µß]])\\p{Lu}",
-              "(?<=\\p{Lu})[\\p{Lu}&&\\P{ASCII}](?=[\\p{Ll}&&[^ß]])",
-              "(?<=[" + LATIN + "])[" + ALPHABETS + "\\p{IsThai}]",
+              // changes of the script within a word
+"(?<=[" + LATIN + "])[" + ALPHABETS + "\\p{IsThai}]",
               "[" + ALPHABETS + "\\p{IsThai}](?=[" + LATIN + "])",
               "(?<=[a-zA-Z])[\\p{IsHan}\\p{IsHangul}\\p{IsKatakana}](?=[a-z])",
               "[" + LATIN + "&&\\P{ASCII}]{4}",
               // marks without a letter, and final forms within a word
               "(?<![\\p{L}\\p{M}])\\p{M}|[ςךםןףץةى](?=\\p{L})|σ$|(?<=\\p{L})[๐-๙](?=\\p{L})"));
+
+  /** Matches a change of case within a word, beside a letter outside ASCII. */
+  private static final Pattern CASE_CHANGE =
+      Pattern.compile(
+          "(?<=\\p{Ll})(?<!µ)[\\p{Lu}&&\\P{ASCII}]|(?<=[\\p{Ll}&&\\P{ASCII}&&[^µß]])\\p{Lu}"
+              + "|(?<=\\p{Lu})[\\p{Lu}&&\\P{ASCII}](?=[\\p{Ll}&&[^ß]])");
 
   /**
    * Matches Latin letters beside letters that they avoid. The Latin code pages differ mostly in
@@ -100,11 +104,17 @@ final class Spelling {
 
   private final Map<String, UnicodeSet> alphabets = new HashMap<>();
 
-  /** Returns the number of places at which the word is not spelled like a word. */
-  static int countMisspellings(String word) {
-    return (int)
-        (MISPLACED.matcher(word).results().count()
-            + UNPRONOUNCEABLE.matcher(word).results().count());
+  /**
+   * Returns the number of places at which the word is not spelled like a word.
+   *
+   * @param allowsAnyCase whether to accept MüLLER, which programs write that only know ASCII
+   */
+  static int countMisspellings(String word, boolean allowsAnyCase) {
+    return count(MISPLACED, word) + count(UNPRONOUNCEABLE, word) + (allowsAnyCase ? 0 : count(CASE_CHANGE, word));
+  }
+
+  private static int count(Pattern pattern, String word) {
+    return (int) pattern.matcher(word).results().count();
   }
 
   static boolean isOrdinaryWestern(List<String> words) {

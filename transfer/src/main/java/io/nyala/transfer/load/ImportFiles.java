@@ -1,5 +1,6 @@
 package io.nyala.transfer.load;
 
+import io.nyala.transfer.read.HiveTextFormat;
 import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.spi.catalog.Column;
@@ -70,6 +71,10 @@ public final class ImportFiles implements Closeable {
 
   private void addUnpacked(Unpacker.NamedFile file) {
     ConsolePrompter console = file.console();
+    if (HiveTextFormat.mayBeEmptyOutput(file.name()) && file.path().toFile().length() == 0) {
+      console.note("The file is empty, and is skipped");
+      return;
+    }
     runReadStep(
         console,
         () -> {

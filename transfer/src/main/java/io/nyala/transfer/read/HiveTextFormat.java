@@ -9,12 +9,17 @@ import java.util.regex.Pattern;
  * Recognizes the files of Hive's text tables, by their default separator Ctrl-A or by their names.
  * Such a file has no header and no quotes, and each of its lines is a row.
  */
-final class HiveTextFormat {
+public final class HiveTextFormat {
   static final char SEPARATOR = '\001';
 
   private static final Pattern FILE_NAME = Pattern.compile("(.*/)?\\d{6}_\\d+(_copy_\\d+)?");
 
   private HiveTextFormat() {}
+
+  /** Returns whether a job may have left an empty file of this name beside those with rows. */
+  public static boolean mayBeEmptyOutput(String name) {
+    return FILE_NAME.matcher(name).matches() || name.matches("_SUCCESS|part-([mr]-)?\\d{5}.*");
+  }
 
   static boolean hasNameOfHiveFile(InputFile file) {
     return FILE_NAME.matcher(file.name()).matches();

@@ -1,5 +1,7 @@
 package io.nyala.transfer.read;
 
+import java.util.stream.IntStream;
+import java.util.regex.Pattern;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.cli.client.Printable;
 import io.nyala.transfer.value.WrittenDate;
@@ -18,7 +20,8 @@ final class SeparatorDetector {
       List.of(',', ';', '\t', '|', HiveTextFormat.SEPARATOR);
   private static final List<Character> UNUSUAL =
       List.of(':', '~', '^', '#', '!', '\037', '\036', '¦', '§', 'þ');
-  private static final int SAMPLE_ROWS = 200;
+  private static final Pattern ALIGNED_NUMBERS = Pattern.compile(" *-?[\\d.]+ {2,}-?[\\d.]+");
+private static final int SAMPLE_ROWS = 200;
 
   private final CsvSample.Text sample;
   private final Function<Character, CsvDialect> dialects;
@@ -50,7 +53,7 @@ final class SeparatorDetector {
     }
     int mostRows = fits.stream().mapToInt(SeparatorDetector::score).max().orElse(0);
     fits.removeIf(fit -> mostRows == 0 || score(fit) < mostRows);
-    if (fits.stream().allMatch(fit -> 2 * mostRows < fit.rows().size())) {
+    if (fits.stream().allMatch(fit -> 2 * mostRows < fit.rows().size() || hasAlignedNumbers(fit))) {
       char unusual = detectUnusual();
       if (unusual != 0) {
         return unusual;
@@ -72,6 +75,12 @@ final class SeparatorDetector {
 
   private CsvSample parse(CsvSample.Text text, char separator) throws IOException {
     return text.parse(dialects.apply(separator), SAMPLE_ROWS);
+  }
+
+  /** Returns whether tabs split the rows only in part, because spaces align further columns. */
+  private static boolean hasAlignedNumbers(CsvSample fit) {
+    return fit.dialect().separator() == '\t'
+        && fit.rows().stream().allMatch(row -> ALIGNED_NUMBERS.matcher(row.text(0)).lookingAt());
   }
 
   private static int score(CsvSample fit) {
@@ -100,7 +109,8 @@ final class SeparatorDetector {
     int width = spaced.usualWidth();
     int numbers = spaced.numericColumns().size();
     boolean splitsAllLines = splitsAlike(spaced) && spaced.rows().get(0).size() == width;
-    if (splitsAllLines && (numbers == width || (numbers > 0 && width > 2 && lines.size() > 2))) {
+    if (splitsAllLines && (numbers == width || (numbers > 0 && width > 2 && lines.size() > 2))
+        || (splitsMostLines(spaced) && hasQuotedHeadings(spaced))) {
       console.note(
           "The columns are taken to be separated by spaces. Use --separator to change that");
       return CsvCharacters.SPACES;
@@ -124,6 +134,16 @@ final class SeparatorDetector {
     }
     choices.add(choice(CsvDialect.NONE, 1));
     return ask(choices);
+  }
+
+  /** R quotes each heading, and writes none for the names of the rows. */
+  private static boolean hasQuotedHeadings(CsvSample spaced) {
+    CsvRow first = spaced.rows().get(0);
+    return first.size() > 1 && IntStream.range(0, first.size()).allMatch(first::isQuoted);
+  }
+
+  private static boolean splitsMostLines(CsvSample fit) {
+    return !fit.hasSyntaxError() && fit.usualWidth() > 1 && fit.irregularRowCount() <= 1;
   }
 
   private static boolean isSingleValue(String line) {
