@@ -74,6 +74,10 @@ enum CodePage {
     return compareTo(WINDOWS_CHINESE) >= 0;
   }
 
+  boolean isLatin() {
+    return languages().stream().anyMatch(List.of("de", "tr", "lt")::contains);
+  }
+
   boolean isMultiByte() {
     return languages.matches("ko|ja|zh.*");
   }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Chooses the code page of a file that is not Unicode. Each code page in which the whole file is
@@ -41,7 +42,7 @@ public final class CodePageChooser {
     private final List<String> words;
     private final int[] faultsByWord;
     private final boolean isOrdinaryWestern;
-private final int misspellings;
+    private final int misspellings;
     private final int foreignLetters;
 
     /** The detector's confidence, from 0 to 100. */
@@ -53,7 +54,10 @@ private final int misspellings;
       this.confidence = confidence;
       int[] foreign = spelling.countForeignLetters(words, pages);
       this.isOrdinaryWestern = page == CodePage.WESTERN && Spelling.isOrdinaryWestern(words);
-    int[] misspelled = words.stream().mapToInt(word -> Spelling.countMisspellings(word, isOrdinaryWestern)).toArray();
+      int[] misspelled =
+          words.stream()
+              .mapToInt(word -> Spelling.countMisspellings(word, isOrdinaryWestern))
+              .toArray();
       this.foreignLetters = Arrays.stream(foreign).sum();
       this.misspellings = Arrays.stream(misspelled).sum();
       this.faultsByWord = new int[words.size()];
@@ -62,6 +66,10 @@ private final int misspellings;
 
     int faults() {
       return 2 * misspellings + foreignLetters + (page.isRare() ? 1 : 0);
+    }
+
+    boolean needsNoEvidence() {
+      return isOrdinaryWestern && misspellings == 0;
     }
 
     /** Returns the faults of the words that the other reading spells differently. */
@@ -103,9 +111,19 @@ private final int misspellings;
       Validator validator, String problem, boolean mayGuess, ConsolePrompter console)
       throws IOException {
     List<Reading> readings = rankReadings(validator);
-    Reading best = readings.get(0);
+    // Western names from several languages have a few foreign letters, which another reading may
+    // lack.
+    Reading best =
+        readings.stream()
+            .filter(
+                reading ->
+                    reading.needsNoEvidence() && reading.faults() <= readings.get(0).faults() + 1)
+            .findFirst()
+            .orElse(readings.get(0));
     List<Reading> rivals =
-        readings.stream().skip(1).filter(other -> !isClearlyWorse(other, best)).toList();
+        readings.stream()
+            .filter(other -> other.page != best.page && !isClearlyWorse(other, best))
+            .toList();
     if (mayGuess && isPlausible(best) && isPreferredByDetector(best, rivals)) {
       console.note(
           "The file is not UTF-8 and is read as "
@@ -173,8 +191,7 @@ private final int misspellings;
     if (best.page != CodePage.WESTERN || best.words.stream().anyMatch(CARON.asPredicate())) {
       return lead >= (best.page.isRare() ? 3 : 2) + best.disputedFaults(other) / 2;
     }
-    return lead > best.disputedFaults(other) / 8
-        || (lead >= 0 && best.misspellings == 0 && best.isOrdinaryWestern);
+    return lead > best.disputedFaults(other) / 8 || best.needsNoEvidence();
   }
 
   /** The best reading is not good enough if the file mixes encodings, or has one that we lack. */
@@ -193,9 +210,14 @@ private final int misspellings;
     return new String(word, UTF_8).matches("[\\p{ASCII}\u00a0-\u017f\u2013-\u20ac]+");
   }
 
+  /**
+   * The detector knows Latin languages by their common words, which are mostly ASCII and thus not
+   * in the sample, and it does not know the Baltic ones.
+   */
   private boolean isPreferredByDetector(Reading best, List<Reading> rivals) {
     return rivals.isEmpty()
         || (hasEnoughForDetector()
+            && !best.page.isLatin()
             && best.confidence >= MIN_CONFIDENCE
             && rivals.stream().allMatch(rival -> 2 * rival.confidence <= best.confidence));
   }
@@ -204,14 +226,18 @@ private final int misspellings;
     return words.stream().mapToInt(word -> word.length).sum() >= MIN_DETECTOR_BYTES;
   }
 
-  /** Returns the position of the first word that tells most readings apart. */
+  /** Returns the position of a word that tells the first two readings, and most others, apart. */
   private int mostTellingWord(List<Reading> readings) {
     return IntStream.range(0, words.size())
         .boxed()
         .max(
-            Comparator.<Integer>comparingLong(
-                    i -> readings.stream().map(reading -> reading.words.get(i)).distinct().count())
+            Comparator.<Integer>comparingLong(i -> countSpellings(readings.stream().limit(2), i))
+                .thenComparingLong(i -> countSpellings(readings.stream(), i))
                 .thenComparing(i -> Math.min(words.get(i).length, 4)))
         .orElseThrow();
+  }
+
+  private static long countSpellings(Stream<Reading> readings, int word) {
+    return readings.map(reading -> reading.words.get(word)).distinct().count();
   }
 }

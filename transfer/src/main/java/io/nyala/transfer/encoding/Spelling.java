@@ -36,7 +36,7 @@ final class Spelling {
               "[^\\p{ASCII}\\p{L}\\p{M}\\p{Nd}"
                   + COMMON_SIGNS
                   + "\u2010-\u266f\u3000-\u33ff\uff01-\uff65\uffe0-\uffe6]",
-              "[\u2500-\u259fˆˇƒ†‡‚ÿ]|(?<=\\p{L})[\u2200-\u22ff\u25a0]|[\u2200-\u22ff\u25a0](?=\\p{L})",
+              "[\u2500-\u259fˆˇƒ†‡‚ÿ]|(?<=\\p{L})‹|(?<=\\p{L})[\u2200-\u22ff\u25a0]|[\u2200-\u22ff\u25a0](?=\\p{L})",
               // signs in or beside a word, apart from units such as m², µg and £m
               "(?<=\\p{L})[€£¥¢“”„«»‹›•§©®™±÷²³¼½¾‰¿¡№](?=[" + LATIN + "]|[" + ALPHABETS + "])",
               "(?<=\\p{L})[„¿¡¼½¾±§¢¥]|(?<=[\\p{L}&&[^mMtnRrsм]])[²³]",
@@ -46,9 +46,9 @@ final class Spelling {
               "(?<=\\p{Ll})(×|(?<!l)·)(?=\\p{Ll})|^’\\p{IsGreek}|(?<=["
                   + LATIN
                   + "])[\\p{M}\u200e\u200f]",
-              "^[…×]\\p{Ll}{3}|(?<=\\p{Ll})–(?=[aeiou])|—n$|^\\p{L}—\\p{Ll}",
+              "^[…×€]\\p{Ll}{3}|(?<=\\p{Ll})–(?=[aeiou])|—n$|^\\p{L}—\\p{Ll}",
               // changes of the script within a word
-"(?<=[" + LATIN + "])[" + ALPHABETS + "\\p{IsThai}]",
+              "(?<=[" + LATIN + "])[" + ALPHABETS + "\\p{IsThai}]",
               "[" + ALPHABETS + "\\p{IsThai}](?=[" + LATIN + "])",
               "(?<=[a-zA-Z])[\\p{IsHan}\\p{IsHangul}\\p{IsKatakana}](?=[a-z])",
               "[" + LATIN + "&&\\P{ASCII}]{4}",
@@ -74,7 +74,7 @@ final class Spelling {
               "(?<="
                   + CONSONANT
                   + ")š(?=[bdfghnrs]|l[dlnst])|ų(?=[\\p{L}&&[^js]])|iø$|(?<=[aei])ů|ő(?=es)",
-              "(?<=[ae])[ďļ](?=[dlnstv])|œ(?![ui])|^[ëç](?!"
+              "(?<=[aeu])[ďļ](?=[dglnqstv])|œ(?![ui])|^[ëç](?!"
                   + VOWEL
                   + ")|ã(?![oes]|$)|(?<="
                   + VOWEL
@@ -110,7 +110,9 @@ final class Spelling {
    * @param allowsAnyCase whether to accept MüLLER, which programs write that only know ASCII
    */
   static int countMisspellings(String word, boolean allowsAnyCase) {
-    return count(MISPLACED, word) + count(UNPRONOUNCEABLE, word) + (allowsAnyCase ? 0 : count(CASE_CHANGE, word));
+    return count(MISPLACED, word)
+        + count(UNPRONOUNCEABLE, word)
+        + (allowsAnyCase ? 0 : count(CASE_CHANGE, word));
   }
 
   private static int count(Pattern pattern, String word) {

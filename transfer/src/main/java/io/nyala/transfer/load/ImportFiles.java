@@ -1,6 +1,5 @@
 package io.nyala.transfer.load;
 
-import io.nyala.transfer.read.HiveTextFormat;
 import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.spi.catalog.Column;
@@ -12,6 +11,7 @@ import io.nyala.transfer.json.JsonRows;
 import io.nyala.transfer.layout.GridTable;
 import io.nyala.transfer.read.CellTable;
 import io.nyala.transfer.read.CsvGrid;
+import io.nyala.transfer.read.HiveTextFormat;
 import io.nyala.transfer.read.InputFile;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.read.ValueOptions;

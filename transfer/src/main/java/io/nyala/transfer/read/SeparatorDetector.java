@@ -1,7 +1,5 @@
 package io.nyala.transfer.read;
 
-import java.util.stream.IntStream;
-import java.util.regex.Pattern;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.cli.client.Printable;
 import io.nyala.transfer.value.WrittenDate;
@@ -9,6 +7,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Finds the separator of a CSV file. Chooses the candidate with which the most rows have the same
@@ -21,7 +21,7 @@ final class SeparatorDetector {
   private static final List<Character> UNUSUAL =
       List.of(':', '~', '^', '#', '!', '\037', '\036', '¦', '§', 'þ');
   private static final Pattern ALIGNED_NUMBERS = Pattern.compile(" *-?[\\d.]+ {2,}-?[\\d.]+");
-private static final int SAMPLE_ROWS = 200;
+  private static final int SAMPLE_ROWS = 200;
 
   private final CsvSample.Text sample;
   private final Function<Character, CsvDialect> dialects;

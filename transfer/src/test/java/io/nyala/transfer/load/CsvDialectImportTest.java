@@ -54,12 +54,15 @@ class CsvDialectImportTest {
 
   @Test
   void skipsTheEmptyFilesOfAJob() throws IOException {
-    List<Path> files = List.of(file("000000_0", ""), file("000001_0", "1\001a\n"), file("_SUCCESS", ""));
+    List<Path> files =
+        List.of(file("000000_0", ""), file("000001_0", "1\001a\n"), file("_SUCCESS", ""));
     assertThat(ImportResult.of(files, List.of(), null).rows()).containsExactly("1|a");
-    assertThatThrownBy(() -> ImportResult.of(files.get(0))).hasMessageContaining("no columns to import");
+    assertThatThrownBy(() -> ImportResult.of(files.get(0)))
+        .hasMessageContaining("no columns to import");
   }
 
-  @Test void fillsNestedColumnsFromHiveText() throws IOException {
+  @Test
+  void fillsNestedColumnsFromHiveText() throws IOException {
     var table =
         ImportResult.table(
             "id int", "a array<int>", "m map<string,array<string>>", "s struct<x:int,y:string>");
@@ -88,7 +91,8 @@ class CsvDialectImportTest {
         .containsExactly("1|Rome|2.5", "12|New York|3.5");
     assertThat(rows("x y\n1 2\n3 4\n")).containsExactly("1|2", "3|4");
     assertThat(rows("\"a\" \"b\"\n\"x y\" \"p\"\n\"z\" \"q\"\n")).containsExactly("x y|p", "z|q");
-    assertThat(rows("1.5   8\t\"a b\"\n2.5   4\tc\n3.5   4\td\n", "--header-line", "0")).startsWith("1.5|8|a b");
+    assertThat(rows("1.5   8\t\"a b\"\n2.5   4\tc\n3.5   4\td\n", "--header-line", "0"))
+        .startsWith("1.5|8|a b");
     assertAsks("model name\nPhone 12\nPhone 13\n", "--separator spaces", "--separator none");
     assertAsks("user:id\nann:1\nbob:2\n", "--separator ':' (2 columns)", "--separator none");
     assertThat(rows("a b\nx  y\n", "--separator", "spaces")).containsExactly("x|y");

@@ -41,7 +41,7 @@ class EncodingImportTest {
   @CsvSource({
     "windows-1252,Müller",
     "windows-1252,café",
-"windows-1252,MüLLER/RenéMaier",
+    "windows-1252,MüLLER/RenéMaier",
     "windows-1252,£5/5 €/£m/20 °C/3 m²",
     "windows-1252,the “best” one/it’s – well…/‘a’",
     "windows-1252,Muñoz/España",
