@@ -93,6 +93,19 @@ final class CoordinatorRestOptions {
     return response;
   }
 
+  /** Refuses a URL over which the request and its answer would cross a network without TLS. */
+  void requireConfidentialUrl() {
+    if (url != null
+        && "http".equals(url.getScheme())
+        && url.getHost() != null
+        && !url.getHost().matches("localhost|127(\\.[0-9]{1,3}){3}|\\[::1]")) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--url must begin with https, because anybody on the network could read the answer of "
+              + url);
+    }
+  }
+
   private void checkOptionsGivenWithUrl(URI coordinator) {
     ParseResult parsed = spec.commandLine().getParseResult();
     if (parsed.hasMatchedOption("--principal") || parsed.hasMatchedOption("--data-dir")) {

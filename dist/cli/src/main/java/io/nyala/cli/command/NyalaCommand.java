@@ -17,6 +17,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       BeelineCommand.class,
       WebCommand.class,
+      TokenCommand.class,
       TenantCommand.class,
       HdfsCommand.class,
       DrainCommand.class,
@@ -30,7 +31,15 @@ public final class NyalaCommand implements Runnable {
    * its log is turned off. Leaving out Log4j saves the half second that it takes to start.
    */
   private static final List<String> COMMANDS_WITHOUT_LOG =
-      List.of("beeline", "login", "web", "tenant", "prepare", HdfsCommand.NAME, "sandbox start");
+      List.of(
+          "beeline",
+          "login",
+          "web",
+          "token",
+          "tenant",
+          "prepare",
+          HdfsCommand.NAME,
+          "sandbox start");
 
   @Spec private CommandSpec spec;
 

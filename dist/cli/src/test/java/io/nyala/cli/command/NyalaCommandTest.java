@@ -20,7 +20,8 @@ final class NyalaCommandTest {
           .setErr(new PrintWriter(err, true));
 
   @ParameterizedTest
-  @ValueSource(strings = {"add", "drain", "web", "tenant", "beeline", "hdfs", "prepare", "version"})
+  @ValueSource(
+      strings = {"add", "drain", "web", "token", "tenant", "beeline", "hdfs", "prepare", "version"})
   void everyCommandHasHelp(String name) {
     assertThat(command.execute((name + " --help").split(" "))).isZero();
     assertThat(out.toString()).startsWith("Usage: nyala " + name);
@@ -51,5 +52,19 @@ final class NyalaCommandTest {
   void aWrongCallOfAHadoopToolNamesTheCause(String line, String cause) {
     assertThat(command.execute(line.split(" "))).isEqualTo(2);
     assertThat(err.toString()).contains(cause);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "token --url http://coordinator.invalid:21051 | must begin with https",
+        "token --lifetime 15 | with the unit s, m, h or d",
+        "token --lifetime 0s | positive number"
+      })
+  void aTokenIsNotRequestedWithWrongOptions(String line, String cause) {
+    assertThat(command.execute(line.split(" "))).isEqualTo(2);
+    assertThat(err.toString()).contains(cause);
+    assertThat(out.toString()).isEmpty();
   }
 }

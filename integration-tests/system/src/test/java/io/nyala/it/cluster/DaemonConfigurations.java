@@ -278,7 +278,7 @@ final class DaemonConfigurations {
     return keys.set("nyala.policy.admin.cleartext", "any")
         .set("nyala.tls.keystore", layout.root().resolve("tls/keystore.p12"))
         .set("nyala.tls.keystore.password.file", layout.root().resolve("tls/password"))
-        .set("nyala.tls.listeners", "thrift-http,status")
+        .set("nyala.tls.listeners", "thrift-http,flight,status")
         .set("nyala.kerberos.balancer.principals", principal("nyala", ClusterTopology.GATEWAY))
         .set(
             "nyala.kerberos.balancer.keytab",

@@ -10,13 +10,15 @@ import java.security.KeyStore;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Creates the key store and the trust store for the HTTPS ports of the sandbox, Nyala's local test
+ * Creates the key store and the trust store for the TLS ports of the sandbox, Nyala's local test
  * cluster. The JDK's keytool generates the key pair. Both stores are created once and then reused.
+ * The certificate is also written as a PEM file.
  */
 final class Certificates {
   /**
@@ -31,6 +33,8 @@ final class Certificates {
           "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
           "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
           "-J-Dkeystore.pkcs12.macIterationCount=1");
+
+  private static final int PEM_LINE_LENGTH = 64;
 
   private Certificates() {}
 
@@ -49,7 +53,11 @@ final class Certificates {
     Path keyStore = layout.tlsDirectory().resolve("keystore.p12");
     Path trustStore = layout.tlsDirectory().resolve("truststore.p12");
     if (Files.exists(trustStore)) {
-      return Files.readString(passwordFile);
+      String password = Files.readString(passwordFile);
+      if (Files.notExists(layout.certificateFile())) {
+        writeCertificate(trustStore, password, layout.certificateFile());
+      }
+      return password;
     }
     byte[] random = new byte[16];
     new SecureRandom().nextBytes(random);
@@ -78,7 +86,26 @@ final class Certificates {
     } catch (GeneralSecurityException e) {
       throw new IOException("The trust store " + trustStore + " cannot be created", e);
     }
+    writeCertificate(trustStore, secret, layout.certificateFile());
     return secret;
+  }
+
+  private static void writeCertificate(Path trustStore, String password, Path pem)
+      throws IOException {
+    try {
+      byte[] certificate =
+          KeyStore.getInstance(trustStore.toFile(), password.toCharArray())
+              .getCertificate("sandbox")
+              .getEncoded();
+      Files.writeString(
+          pem,
+          "-----BEGIN CERTIFICATE-----\n"
+              + Base64.getMimeEncoder(PEM_LINE_LENGTH, new byte[] {'\n'})
+                  .encodeToString(certificate)
+              + "\n-----END CERTIFICATE-----\n");
+    } catch (GeneralSecurityException e) {
+      throw new IOException("The certificate in " + trustStore + " cannot be read", e);
+    }
   }
 
   private static void runKeytool(String options, Object... furtherArguments)

@@ -30,7 +30,8 @@ public final class MultiHostConfiguration {
       throws IOException, InterruptedException {
     layout.createAllDirectories();
     SecureRandom random = new SecureRandom();
-    for (Path file : List.of(layout.controlTokenFile(), layout.decisionKeyFile())) {
+    for (Path file :
+        List.of(layout.controlTokenFile(), layout.decisionKeyFile(), layout.tokenKeyFile())) {
       byte[] secret = new byte[32];
       random.nextBytes(secret);
       SandboxLayout.writeOwnerOnlyFile(file, HexFormat.of().formatHex(secret));

@@ -141,8 +141,10 @@ public final class Sandbox {
       installation.classPath(SandboxProcesses.libraryDirectoryOf(service));
     }
     SandboxLayout.writeOwnerOnlyFile(layout.controlTokenFile(), randomHex());
-    if (Files.notExists(layout.decisionKeyFile())) {
-      SandboxLayout.writeOwnerOnlyFile(layout.decisionKeyFile(), randomHex());
+    for (Path keyFile : List.of(layout.decisionKeyFile(), layout.tokenKeyFile())) {
+      if (Files.notExists(keyFile)) {
+        SandboxLayout.writeOwnerOnlyFile(keyFile, randomHex());
+      }
     }
     SandboxPorts ports = SandboxPorts.choose(layout.portsFile(), new SecureRandom());
     new SandboxConfiguration(layout, ports, options)
@@ -328,6 +330,9 @@ public final class Sandbox {
       endpoints.put("thrift2", ports().address("coordinator2.thrift"));
       endpoints.put("http2", "http://" + ports().address("coordinator2.http"));
       endpoints.put("ingest2", "http://" + ports().address("coordinator2.thrift-http") + "/ingest");
+      if (endpoints.containsKey("flight")) {
+        endpoints.put("flight2", "grpc+tls://" + ports().address("coordinator2.flight"));
+      }
     }
     return endpoints;
   }

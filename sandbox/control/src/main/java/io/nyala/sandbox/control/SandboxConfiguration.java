@@ -26,6 +26,9 @@ final class SandboxConfiguration {
 
   private static final String HIVE_ANSWERS_KEY = "nyala.hive.site.answers";
   private static final String REMOTE_SERVERS_KEY = "nyala.remote.servers";
+  private static final String FLIGHT_PORT_KEY = "nyala.flight.port";
+  private static final String KEY_STORE_KEY = "nyala.tls.keystore";
+  private static final String TLS_LISTENERS_KEY = "nyala.tls.listeners";
 
   private final SandboxLayout layout;
   private final SandboxPorts ports;
@@ -38,6 +41,9 @@ final class SandboxConfiguration {
    */
   private final String extraRemoteServers;
 
+  /** The content of {@code site.properties}. */
+  private final Properties settings;
+
   private final ConfigurationFile coordinatorAndExecutorOverrides = new ConfigurationFile();
   private final ConfigurationFile coordinatorOnlyOverrides = new ConfigurationFile();
 
@@ -47,7 +53,7 @@ final class SandboxConfiguration {
     this.ports = ports;
     this.executorSettings = options.executorSettings();
     ConfigurationFile hadoopOverrides = new ConfigurationFile();
-    Properties settings = readSiteProperties(layout);
+    this.settings = readSiteProperties(layout);
     this.extraRemoteServers = settings.getProperty(REMOTE_SERVERS_KEY, "");
     settings.remove(REMOTE_SERVERS_KEY);
     coordinatorOnlyOverrides.set(HIVE_ANSWERS_KEY, followsHiveAnswers(layout));
@@ -58,6 +64,9 @@ final class SandboxConfiguration {
               || key.equals(HIVE_ANSWERS_KEY)
               || key.startsWith("nyala.coordinator.warmup.")
               || key.startsWith("nyala.lineage.")
+              || key.startsWith("nyala.flight.")
+              || key.startsWith("nyala.ldap.")
+              || key.startsWith("nyala.jwt.")
               || key.startsWith("nyala.http.");
       ConfigurationFile site =
           isForCoordinators ? coordinatorOnlyOverrides : coordinatorAndExecutorOverrides;
@@ -248,6 +257,8 @@ final class SandboxConfiguration {
             .set("nyala.thrift.port", ports.get(process + ".thrift"))
             .set("nyala.http.port", ports.get(process + ".http"))
             .set("nyala.thrift.http.port", ports.get(process + ".thrift-http"))
+            .set(FLIGHT_PORT_KEY, ports.get(process + ".flight"))
+            .set("nyala.delegation.token.key.file", layout.tokenKeyFile())
             .set("nyala.thrift.zookeeper.namespace", "hiveserver2")
             .set("nyala.thrift.zookeeper.ha.namespace", "hs2ActivePassiveHA")
             .set("nyala.thrift.http.zookeeper.namespace", "hiveserver2-http")
@@ -260,7 +271,20 @@ final class SandboxConfiguration {
             .set("nyala.compaction.pool", "default")
             .set("nyala.policy.admin.url", "http://" + ports.address("policy-admin.http"))
             .setAll(coordinatorAndExecutorOverrides)
-            .setAll(coordinatorOnlyOverrides));
+            .setAll(coordinatorOnlyOverrides)
+            .setAll(tlsForFlight()));
+  }
+
+  /** Turns TLS on for the Flight port, and leaves the other ports as the user has set them. */
+  private ConfigurationFile tlsForFlight() {
+    ConfigurationFile tls = new ConfigurationFile();
+    if (settings.getProperty(KEY_STORE_KEY, "").isEmpty()) {
+      return tls.set(KEY_STORE_KEY, layout.tlsDirectory().resolve("keystore.p12"))
+          .set("nyala.tls.keystore.password.file", layout.tlsDirectory().resolve("password"))
+          .set(TLS_LISTENERS_KEY, "flight");
+    }
+    String listeners = settings.getProperty(TLS_LISTENERS_KEY);
+    return listeners == null ? tls : tls.set(TLS_LISTENERS_KEY, listeners + ",flight");
   }
 
   private void writeExecutorConfiguration(String process, String service, String host, String rack)
@@ -336,6 +360,15 @@ final class SandboxConfiguration {
     }
     if (ports.has("coordinator.thrift-http")) {
       endpoints.put("ingest", "http://" + ports.address("coordinator.thrift-http") + "/ingest");
+    }
+    if (ports.has("coordinator.flight")) {
+      String port =
+          settings
+              .getProperty(FLIGHT_PORT_KEY, Integer.toString(ports.get("coordinator.flight")))
+              .strip();
+      if (!port.equals("-1")) {
+        endpoints.put("flight", "grpc+tls://" + ports.host("coordinator.flight") + ":" + port);
+      }
     }
     return endpoints;
   }

@@ -87,6 +87,16 @@ public record SandboxLayout(Path root) {
     return root.resolve("keys").resolve("decision.key");
   }
 
+  /** Returns the file with the key of login tokens, which only the coordinators read. */
+  Path tokenKeyFile() {
+    return root.resolve("keys").resolve("token.key");
+  }
+
+  /** Returns the PEM file with the certificate that clients must trust. */
+  Path certificateFile() {
+    return tlsDirectory().resolve("certificate.pem");
+  }
+
   Path portsFile() {
     return root.resolve("ports.properties");
   }

@@ -66,7 +66,9 @@ public final class SandboxPorts {
           "database",
           "coordinator2.thrift",
           "coordinator2.http",
-          "coordinator2.thrift-http");
+          "coordinator2.thrift-http",
+          "coordinator.flight",
+          "coordinator2.flight");
 
   private final Properties ports;
 

@@ -25,6 +25,8 @@ import java.util.Optional;
  * @param jdbcUrl the JDBC URL for Nyala's driver
  * @param hiveJdbcUrl the JDBC URL for Hive's drivers
  * @param discoveryJdbcUrl the JDBC URL for Nyala's driver that finds all coordinators in ZooKeeper
+ * @param certificate absolute path of the PEM file that clients of the endpoint {@code flight} must
+ *     trust
  * @param servicePrincipal the server's principal, as clients must specify it
  * @param users the users and the service account
  */
@@ -40,6 +42,7 @@ public record SandboxStatus(
     String jdbcUrl,
     String hiveJdbcUrl,
     String discoveryJdbcUrl,
+    String certificate,
     String servicePrincipal,
     List<UserStatus> users) {
 
@@ -64,7 +67,7 @@ public record SandboxStatus(
 
   /**
    * Returns lines of text that explain how to open the web interface, and how to connect as the
-   * sample user alice (the analyst) with Beeline or with JDBC.
+   * sample user alice (the analyst) with Beeline, JDBC or Flight SQL.
    */
   public List<String> connectionInstructions() {
     UserStatus analyst =
@@ -72,27 +75,55 @@ public record SandboxStatus(
             .filter(user -> user.name().equals(SandboxPrincipals.ANALYST))
             .findFirst()
             .orElseThrow();
-    return List.of(
-        "Web interface at " + endpoints.get("http") + "/ (the command prints a login link):",
-        "  bin/nyala web --data-dir "
-            + dataDirectory
-            + " --principal "
-            + SandboxPrincipals.ADMINISTRATOR,
-        "Beeline (the command gets a Kerberos ticket for you):",
-        "  bin/nyala beeline --data-dir " + dataDirectory + " --principal " + analyst.name(),
-        "JDBC with Nyala's driver (lib/jdbc/nyala-jdbc-*.jar); start Java with"
-            + " -Djava.security.krb5.conf="
-            + krb5Conf
-            + ":",
-        "  " + jdbcUrl + ";ticketCache=" + analyst.ticketCache(),
-        "  " + jdbcUrl + ";user.principal=" + analyst.principal() + ";keytab=" + analyst.keytab(),
-        "JDBC with Hive's drivers; use the same -D option and set the environment variable"
-            + " KRB5CCNAME="
-            + analyst.ticketCache()
-            + ":",
-        "  " + hiveJdbcUrl,
-        "Any running coordinator, found in ZooKeeper (for Hive's drivers, write jdbc:hive2):",
-        "  " + discoveryJdbcUrl);
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "Web interface at "
+                    + endpoints.get("http")
+                    + "/ (the command prints a login link):",
+                "  bin/nyala web --data-dir "
+                    + dataDirectory
+                    + " --principal "
+                    + SandboxPrincipals.ADMINISTRATOR,
+                "Beeline (the command gets a Kerberos ticket for you):",
+                "  bin/nyala beeline --data-dir "
+                    + dataDirectory
+                    + " --principal "
+                    + analyst.name(),
+                "JDBC with Nyala's driver (lib/jdbc/nyala-jdbc-*.jar); start Java with"
+                    + " -Djava.security.krb5.conf="
+                    + krb5Conf
+                    + ":",
+                "  " + jdbcUrl + ";ticketCache=" + analyst.ticketCache(),
+                "  "
+                    + jdbcUrl
+                    + ";user.principal="
+                    + analyst.principal()
+                    + ";keytab="
+                    + analyst.keytab(),
+                "JDBC with Hive's drivers; use the same -D option and set the environment variable"
+                    + " KRB5CCNAME="
+                    + analyst.ticketCache()
+                    + ":",
+                "  " + hiveJdbcUrl,
+                "Any running coordinator, found in ZooKeeper (for Hive's drivers, write jdbc:hive2):",
+                "  " + discoveryJdbcUrl));
+    String flight = endpoints.get("flight");
+    if (flight != null) {
+      lines.add(
+          "Arrow Flight SQL at "
+              + flight
+              + " (the command prints a token; see docs/flight-sql.md):");
+      lines.add("  bin/nyala token --data-dir " + dataDirectory + " --principal " + analyst.name());
+      lines.add("  certificate: " + certificate);
+      lines.add(
+          "  "
+              + flight.replace("grpc+tls:", "jdbc:arrow-flight-sql:")
+              + "/?tlsRootCerts="
+              + certificate
+              + "&token=<token>");
+    }
+    return lines;
   }
 
   /**
@@ -122,6 +153,7 @@ public record SandboxStatus(
         hasPorts ? sandbox.jdbcUrl("nyala", "default") : "",
         hasPorts ? sandbox.jdbcUrl("hive2", "default") : "",
         hasPorts ? sandbox.discoveryUrl("nyala", "default") : "",
+        layout.certificateFile().toString(),
         SandboxPrincipals.of("nyala"),
         users.keySet().stream().map(user -> status(layout, user, users.get(user))).toList());
   }

@@ -1,6 +1,7 @@
 package io.nyala.security.audit;
 
 import io.nyala.spi.security.UserIdentity;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 
@@ -59,6 +60,15 @@ public final class LoginAudit {
    */
   public void recordLoginLink(UserIdentity identity) {
     recordAccepted(identity, "", "login link issued");
+  }
+
+  /**
+   * Records that a bearer token is issued for a user.
+   *
+   * @throws io.nyala.spi.error.NyalaException POLICY_UNAVAILABLE if the token cannot be recorded
+   */
+  public void recordToken(UserIdentity identity, Instant expiresAt) {
+    recordAccepted(identity, "", "token issued, valid until " + expiresAt);
   }
 
   /** Records a refused login. */

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -71,6 +72,12 @@ class DelegationTokensTest {
         .isInstanceOfSatisfying(
             NyalaException.class,
             e -> assertThat(e.code()).isEqualTo(ErrorCode.AUTHENTICATION_FAILED));
+  }
+
+  @Test
+  void aClaimedLengthIsNotAllocated() {
+    byte[] twoGigabytes = {-116, 127, -1, -1, -2};
+    assertVoid(Base64.getUrlEncoder().encodeToString(twoGigabytes));
   }
 
   @Test

@@ -8,11 +8,18 @@ import io.nyala.security.authentication.DelegationTokenConfigKeys;
 import io.nyala.security.authentication.DelegationTokenSigningKey;
 import io.nyala.security.authentication.DelegationTokens;
 import io.nyala.security.authentication.HttpScheme;
+import io.nyala.security.authentication.JwtConfigKeys;
 import io.nyala.security.authentication.LdapDirectory;
+import io.nyala.security.authentication.LdapKeys;
+import io.nyala.security.authentication.LoginTokens;
 import io.nyala.security.authentication.Loopback;
 import io.nyala.security.authentication.NegotiateScheme;
 import io.nyala.security.kerberos.IdentityResolver;
 import io.nyala.security.kerberos.KerberosLogin;
+import io.nyala.server.flight.FlightKeys;
+import io.nyala.server.flight.FlightMemory;
+import io.nyala.server.flight.FlightPort;
+import io.nyala.server.flight.FlightPortOptions;
 import io.nyala.server.http.HealthHandler;
 import io.nyala.server.ingest.IngestConfig;
 import io.nyala.server.ingest.RowIngest;
@@ -39,6 +46,7 @@ import io.nyala.transport.sasl.ServicePrincipal;
 import io.nyala.transport.tls.ServerTls;
 import io.nyala.transport.tls.TlsConfigKeys;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -56,8 +64,9 @@ import javax.security.sasl.SaslException;
 
 /**
  * The ports that serve HiveServer2's Thrift protocol to clients: SASL with Kerberos, SASL with
- * passwords, and HTTP. All are opened and closed together. Password logins use a separate port, so
- * that nobody can trick a client of the Kerberos port into sending a password.
+ * passwords, and HTTP; and the port of Arrow Flight SQL. All are closed together. Password logins
+ * use a separate port, so that nobody can trick a client of the Kerberos port into sending a
+ * password.
  */
 final class ClientPorts implements AutoCloseable {
   private static final Map<String, LoginMethod> LOGINS_BY_NAME =
@@ -71,6 +80,7 @@ final class ClientPorts implements AutoCloseable {
   private final Map<String, IntSupplier> connectionCountsByListener = new LinkedHashMap<>();
   private final List<ClientListener> listeners = new ArrayList<>();
   private Optional<HealthHandler> healthHandler = Optional.empty();
+  private Optional<LoginTokens> loginTokens = Optional.empty();
 
   private ClientPorts(SiteConfiguration configuration, Optional<DelegationTokens> tokens) {
     this.tokens = tokens;
@@ -137,6 +147,11 @@ final class ClientPorts implements AutoCloseable {
       } else if (configuration.get(IngestConfig.ENABLED)) {
         throw ingestWithoutHttpPortError();
       }
+      if (configuration.get(FlightKeys.PORT) >= 0) {
+        var unusedOptions = ports.flightOptions();
+        var unusedSchemes = ports.flightSchemesBesideKerberos();
+        var unusedTokens = ports.createLoginTokens();
+      }
     }
   }
 
@@ -149,8 +164,8 @@ final class ClientPorts implements AutoCloseable {
   }
 
   /**
-   * Returns the number of each open port, keyed by the name of its listener: thrift, thrift-ldap
-   * and thrift-http.
+   * Returns the number of each open port, keyed by the name of its listener: thrift, thrift-ldap,
+   * thrift-http and flight.
    */
   Map<String, Integer> portNumbersByListener() {
     return listeners.stream()
@@ -173,6 +188,11 @@ final class ClientPorts implements AutoCloseable {
   /** Returns the handler of {@code /health}; empty if the HTTP port is off. */
   Optional<HealthHandler> health() {
     return healthHandler;
+  }
+
+  /** Returns the issuer of the tokens that the Flight port accepts; empty if that port is off. */
+  Optional<LoginTokens> loginTokens() {
+    return loginTokens;
   }
 
   /** Returns the number of open connections by listener name. */
@@ -276,6 +296,68 @@ final class ClientPorts implements AutoCloseable {
     listeners.add(describeHttpPort(server.port()));
     connectionCountsByListener.put("thrift-http", server::connectionCount);
     healthHandler = Optional.of(server.healthHandler());
+  }
+
+  /**
+   * Opens the port of Arrow Flight SQL, which accepts each kind of login that the site has
+   * configured. Closes all ports if that fails.
+   */
+  void openFlightPort(KerberosLogin login, KerberosLogin httpLogin, FlightServices services)
+      throws IOException {
+    try {
+      FlightPortOptions options = flightOptions();
+      List<HttpScheme> schemes = flightSchemesBesideKerberos();
+      schemes.add(new NegotiateScheme(balancerPrincipals.spnegoAcceptors(login, httpLogin)));
+      loginTokens = Optional.of(createLoginTokens());
+      FlightPort port = services.start(options, schemes, loginTokens.get(), tokens);
+      ports.push(port);
+      listeners.add(
+          new ClientListener(
+              FlightKeys.LISTENER,
+              port.port(),
+              options.tls().isPresent(),
+              Optional.empty(),
+              schemes.stream().anyMatch(BasicScheme.class::isInstance)
+                  ? EnumSet.allOf(LoginMethod.class)
+                  : Set.of(LoginMethod.KERBEROS),
+              Set.of(),
+              Optional.empty()));
+      connectionCountsByListener.put(FlightKeys.LISTENER, port::connectionCount);
+    } catch (IOException | RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  private FlightPortOptions flightOptions() {
+    Optional<ServerTls> tls = ServerTls.of(configuration, FlightKeys.LISTENER);
+    requireTls(tls, FlightKeys.PORT);
+    return new FlightPortOptions(
+        new InetSocketAddress(host, configuration.get(FlightKeys.PORT)),
+        tls,
+        FlightMemory.from(configuration),
+        configuration.get(CoordinatorKeys.CONNECTION_LIMIT),
+        Duration.ofMillis(configuration.get(CoordinatorKeys.HANDSHAKE_TIMEOUT)),
+        Duration.ofMillis(configuration.get(CoordinatorKeys.CONNECTION_IDLE_TIMEOUT)),
+        FlightPortOptions.DEFAULT_KEEP_ALIVE);
+  }
+
+  private List<HttpScheme> flightSchemesBesideKerberos() {
+    List<HttpScheme> schemes = new ArrayList<>();
+    if (!configuration.get(LdapKeys.URLS).isBlank()) {
+      schemes.add(new BasicScheme(LdapDirectory.of(configuration)));
+    }
+    if (!configuration.get(JwtConfigKeys.JWKS_LOCATION).isBlank()) {
+      schemes.add(BearerScheme.of(configuration, Clock.systemUTC()));
+    }
+    return schemes;
+  }
+
+  private LoginTokens createLoginTokens() {
+    return LoginTokens.of(
+        configuration,
+        Duration.ofMillis(configuration.get(FlightKeys.TOKEN_LIFETIME)),
+        Clock.systemUTC());
   }
 
   private ClientListener describeHttpPort(int port) {

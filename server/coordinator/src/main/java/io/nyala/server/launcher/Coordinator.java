@@ -36,6 +36,7 @@ import io.nyala.server.cluster.CoordinatorDrain.BackgroundWork;
 import io.nyala.server.ddl.AccessStatements;
 import io.nyala.server.ddl.CatalogStatements;
 import io.nyala.server.delta.DeltaStatements;
+import io.nyala.server.flight.FlightKeys;
 import io.nyala.server.function.UserFunctions;
 import io.nyala.server.history.QueryHistory;
 import io.nyala.server.http.QueryReadCheck;
@@ -455,6 +456,13 @@ public final class Coordinator implements AutoCloseable {
             .enableTakeover(takeover);
     ClientPorts ports =
         ClientPorts.open(configuration, login, httpLogin, identities, tokens, endpoint, rowIngest);
+    if (configuration.get(FlightKeys.PORT) >= 0) {
+      ports.openFlightPort(
+          login,
+          httpLogin,
+          new FlightServices(
+              sessions, operations, metadata, identities, policies.loginAudit(), clock));
+    }
     metrics.registerClientGauges(() -> sessions.openSessions().size(), ports::connectionCounts);
     registerThriftPorts(ports, sessions, operations, identities);
     cluster.register(startupTimeout);
@@ -505,6 +513,7 @@ public final class Coordinator implements AutoCloseable {
             identities,
             policies.privilegeStore()));
     web.serveOn(
+        ports.loginTokens(),
         openStatusPort(
             login,
             httpLogin,

@@ -2,6 +2,7 @@ package io.nyala.server.launcher;
 
 import io.nyala.security.KeyFingerprint;
 import io.nyala.security.authentication.DelegationTokenConfigKeys;
+import io.nyala.server.flight.FlightKeys;
 import io.nyala.server.thrift.http.ThriftHttpKeys;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.storage.config.StorageConfig;
@@ -61,7 +62,10 @@ final class SharedSettings {
         "nyala.storage.commit.directory",
         StorageConfig.from(configuration).commitDirectory().replaceAll("(?<=.)/+$", ""));
     String tokenKeyFile = configuration.get(DelegationTokenConfigKeys.SIGNING_KEY_FILE);
-    if (configuration.get(DelegationTokenConfigKeys.LIFETIME) > 0 && !tokenKeyFile.isEmpty()) {
+    boolean usesTokens =
+        configuration.get(DelegationTokenConfigKeys.LIFETIME) > 0
+            || configuration.get(FlightKeys.PORT) >= 0;
+    if (usesTokens && !tokenKeyFile.isEmpty()) {
       settings.put(
           DelegationTokenConfigKeys.SIGNING_KEY_FILE.name(),
           "a key with the fingerprint "

@@ -4,6 +4,7 @@ import io.nyala.security.authentication.BasicScheme;
 import io.nyala.security.authentication.HttpScheme;
 import io.nyala.security.authentication.LdapDirectory;
 import io.nyala.security.authentication.LdapKeys;
+import io.nyala.security.authentication.LoginTokens;
 import io.nyala.security.kerberos.IdentityResolver;
 import io.nyala.security.ranger.PolicyEnforcement;
 import io.nyala.server.access.MonitoringAccess;
@@ -137,7 +138,7 @@ final class WebServices {
   }
 
   /** Begins to serve the web interface on the port of a running server. */
-  void serveOn(StatusServer server) {
+  void serveOn(Optional<LoginTokens> tokens, StatusServer server) {
     BrowserLogins logins =
         new BrowserLogins(
             new LoginServices(
@@ -145,7 +146,8 @@ final class WebServices {
                 ldapPasswordScheme(server),
                 identities,
                 policies.loginAudit(),
-                Optional.of(policies.policyPage())),
+                Optional.of(policies.policyPage()),
+                tokens),
             Duration.ofMillis(configuration.get(HttpKeys.LOGIN_LIFETIME)),
             Clock.systemUTC());
     server.serveWebInterface(new WebHandler(routes, logins, access::isAdministrator));

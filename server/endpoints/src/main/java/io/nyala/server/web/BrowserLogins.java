@@ -3,6 +3,8 @@ package io.nyala.server.web;
 import io.nyala.security.audit.LoginAudit;
 import io.nyala.security.authentication.HttpScheme;
 import io.nyala.security.authentication.LoginCodes;
+import io.nyala.security.authentication.LoginTokens;
+import io.nyala.security.authentication.Loopback;
 import io.nyala.security.authentication.RefusalHint;
 import io.nyala.security.authentication.SessionCookieSigner;
 import io.nyala.security.identity.AuthenticatedName;
@@ -23,6 +25,7 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class BrowserLogins {
   private static final Logger LOG = LoggerFactory.getLogger(BrowserLogins.class);
   private static final String BASIC = "Basic ";
+  private static final Duration DEFAULT_TOKEN_LIFETIME = Duration.ofHours(1);
 
   /**
    * The services that check and record logins.
@@ -49,13 +53,15 @@ public final class BrowserLogins {
    * @param kerberos authenticates the requests that have no cookie from a password or link login
    * @param passwords checks passwords; empty if passwords are not accepted
    * @param policyPage extends logins to the policy page; empty if there is no policy admin
+   * @param tokens issues the tokens of Flight SQL; empty if that port is off
    */
   public record LoginServices(
       RequestAuthentication kerberos,
       Optional<HttpScheme> passwords,
       IdentityResolver identities,
       LoginAudit audit,
-      Optional<PolicyPageLinks> policyPage) {}
+      Optional<PolicyPageLinks> policyPage,
+      Optional<LoginTokens> tokens) {}
 
   private final LoginServices loginServices;
   private final Duration loginLifetime;
@@ -139,11 +145,7 @@ public final class BrowserLogins {
    * cookie were enough, a stolen cookie could be renewed forever.
    */
   Map<String, Object> createLink(Request request, Response response) {
-    if (!request.getHeaders().contains(HttpHeader.AUTHORIZATION)) {
-      response.getHeaders().add(HttpHeader.WWW_AUTHENTICATE, "Negotiate");
-      throw unauthorizedError("A login link needs a Kerberos ticket. Run kinit, and try again.");
-    }
-    AuthenticatedName name = authenticateByKerberos(request, response);
+    AuthenticatedName name = authenticateByTicket(request, response, "A login link");
     UserIdentity identity = identify(name, request);
     requireCookieLoginEnabled();
     loginServices.audit().recordLoginLink(identity);
@@ -152,6 +154,52 @@ public final class BrowserLogins {
         "user", identity.user(),
         "path", "/#login/" + loginLinkCodes.issue(name.encode(), name),
         "expiresInSeconds", LoginCodes.LIFETIME.toSeconds());
+  }
+
+  private AuthenticatedName authenticateByTicket(
+      Request request, Response response, String purpose) {
+    if (!request.getHeaders().contains(HttpHeader.AUTHORIZATION)) {
+      response.getHeaders().add(HttpHeader.WWW_AUTHENTICATE, "Negotiate");
+      throw unauthorizedError(purpose + " needs a Kerberos ticket. Run kinit, and try again.");
+    }
+    return authenticateByKerberos(request, response);
+  }
+
+  /**
+   * Issues a token for Flight SQL. Like a login link, it needs a Kerberos ticket.
+   *
+   * @param lifetimeSeconds null for an hour, or for the limit if that is shorter
+   */
+  Map<String, Object> createToken(
+      Request request, Response response, @Nullable String lifetimeSeconds) {
+    AuthenticatedName name = authenticateByTicket(request, response, "A token");
+    UserIdentity identity = identify(name, request);
+    LoginTokens tokens =
+        loginServices
+            .tokens()
+            .orElseThrow(
+                () ->
+                    WebException.forbidden(
+                        "This coordinator issues no tokens, because its port for Arrow Flight SQL is off. Ask an administrator to set nyala.flight.port."));
+    if (!request.isSecure() && !Loopback.isLoopbackHost(Request.getRemoteAddr(request))) {
+      throw WebException.forbidden(
+          "A token is not sent over a network without TLS. Ask an administrator to add status to nyala.tls.listeners.");
+    }
+    Duration lifetime = DEFAULT_TOKEN_LIFETIME;
+    if (lifetimeSeconds != null) {
+      long limit = tokens.maxLifetime().toSeconds();
+      if (!lifetimeSeconds.matches("[1-9][0-9]{0,17}") || Long.parseLong(lifetimeSeconds) > limit) {
+        throw WebException.badRequest(
+            "The lifetime of a token must be 1 to "
+                + limit
+                + " seconds (nyala.flight.token.lifetime).");
+      }
+      lifetime = Duration.ofSeconds(Long.parseLong(lifetimeSeconds));
+    }
+    LoginTokens.LoginToken token = tokens.issue(name, lifetime);
+    loginServices.audit().recordToken(identity, token.expiresAt());
+    return Map.of(
+        "user", identity.user(), "token", token.text(), "expiresAt", token.expiresAt().toString());
   }
 
   /**

@@ -46,9 +46,10 @@ public final class WebHandler extends Handler.Abstract {
   private static final String LOGIN_PATH = "/api/ui/login";
   private static final String LOGOUT_PATH = "/api/ui/logout";
   private static final String LOGIN_LINKS_PATH = "/api/v1/login-links";
+  private static final String TOKENS_PATH = "/api/v1/tokens";
   private static final String POLICY_LINK_PATH = "/api/ui/policy-link";
   private static final Set<String> LOGIN_PATHS =
-      Set.of(LOGIN_PATH, LOGOUT_PATH, LOGIN_LINKS_PATH, POLICY_LINK_PATH);
+      Set.of(LOGIN_PATH, LOGOUT_PATH, LOGIN_LINKS_PATH, TOKENS_PATH, POLICY_LINK_PATH);
 
   /**
    * The request header that holds the code of a login link. The code is not sent in the body,
@@ -110,6 +111,8 @@ public final class WebHandler extends Handler.Abstract {
         case LOGIN_PATH -> logins.logIn(request, response, code);
         case LOGOUT_PATH -> logOut(request, response);
         case POLICY_LINK_PATH -> logins.createPolicyLink(request, response);
+        case TOKENS_PATH ->
+            logins.createToken(request, response, queryParameters(request).get("lifetimeSeconds"));
         default -> logins.createLink(request, response);
       };
     }

@@ -2,15 +2,19 @@ package io.nyala.server.web;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nyala.security.authentication.HttpScheme;
 import io.nyala.security.authentication.LoginCodes;
+import io.nyala.security.authentication.LoginTokens.LoginToken;
 import io.nyala.security.identity.AuthenticatedName;
 import io.nyala.security.identity.AuthenticatedName.Authority;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -127,6 +131,50 @@ final class BrowserLoginsTest {
     assertThat(post("/api/v1/login-links", "Cookie", kerberosCookie).statusCode()).isEqualTo(401);
     assertThat(post("/api/v1/login-links", "Authorization", "Negotiate AAAA").statusCode())
         .isEqualTo(401);
+  }
+
+  private static HttpResponse<String> requestToken(String query) throws Exception {
+    return web.send("alice", "POST", "/api/v1/tokens" + query, "");
+  }
+
+  private static LoginToken tokenIn(HttpResponse<String> response) throws Exception {
+    return web.tokens.verify(new ObjectMapper().readTree(response.body()).get("token").asText());
+  }
+
+  @Test
+  void aTicketBecomesATokenOfLimitedLifetime() throws Exception {
+    LoginToken token = tokenIn(requestToken(""));
+    assertThat(token.name().name()).isEqualTo("alice@NYALA.TEST");
+    assertThat(token.expiresAt().toEpochMilli() - now.get().toEpochMilli()).isEqualTo(3_600_000);
+    assertThat(web.loginRecords)
+        .last()
+        .asString()
+        .contains("token issued")
+        .doesNotContain(token.text());
+    assertThat(tokenIn(requestToken("?lifetimeSeconds=60")).expiresAt())
+        .isEqualTo(token.expiresAt().minusSeconds(3_540));
+    for (String wrong : List.of("28801", "0", "-1", "1h", "", "9".repeat(30))) {
+      assertThat(requestToken("?lifetimeSeconds=" + wrong).body()).contains("1 to 28800 seconds");
+    }
+  }
+
+  @Test
+  void onlyATicketGetsATokenAndATokenIsNoOtherLogin() throws Exception {
+    String token = tokenIn(requestToken("")).text();
+    String linkCookie = cookieOf(redeem(newCode("hue")));
+    String kerberosCookie = cookieOf(web.get("hue", "/api/ui/me"));
+    assertThat(post("/api/v1/tokens", "Cookie", linkCookie).statusCode()).isEqualTo(401);
+    assertThat(post("/api/v1/tokens", "Cookie", kerberosCookie).statusCode()).isEqualTo(401);
+    assertThat(post("/api/v1/tokens", "Authorization", "Bearer " + token).statusCode())
+        .isEqualTo(401);
+    assertThat(redeem(token).statusCode()).isEqualTo(401);
+    for (String cookie : List.of(linkCookie, kerberosCookie)) {
+      String[] nameAndValue = cookie.split("=", 2);
+      assertThat(currentUser(nameAndValue[0] + "=" + token.replace("nyala_", "")).statusCode())
+          .isEqualTo(401);
+      assertThatThrownBy(() -> web.tokens.verify("nyala_" + nameAndValue[1]))
+          .hasMessageContaining("not signed");
+    }
   }
 
   @Test

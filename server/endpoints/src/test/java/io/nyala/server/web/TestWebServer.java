@@ -5,6 +5,7 @@ import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.audit.LoginAudit;
 import io.nyala.security.authentication.HttpScheme;
+import io.nyala.security.authentication.LoginTokens;
 import io.nyala.security.kerberos.KerberosLogin;
 import io.nyala.security.kerberos.PrincipalMapping;
 import io.nyala.security.kerberos.SpnegoAcceptor;
@@ -46,6 +47,8 @@ public final class TestWebServer implements AutoCloseable {
 
   /** The audit records of accepted and refused logins. */
   final List<AuditRecord> loginRecords = new CopyOnWriteArrayList<>();
+
+  final LoginTokens tokens;
 
   private final HttpClient client = HttpClient.newHttpClient();
   private final Map<String, KerberosLogin> kerberosLogins = new ConcurrentHashMap<>();
@@ -119,6 +122,7 @@ public final class TestWebServer implements AutoCloseable {
       Optional<StatusSource> status,
       Optional<PolicyPageLinks> policyPage)
       throws IOException {
+    tokens = LoginTokens.of(new SiteConfiguration(Map.of()), Duration.ofHours(8), clock);
     LoginAudit audit = new LoginAudit(loginRecords::add, Clock.systemUTC());
     server =
         StatusServer.start(
@@ -137,7 +141,12 @@ public final class TestWebServer implements AutoCloseable {
     addRoutes.accept(routes);
     LoginServices services =
         new LoginServices(
-            server.authentication(), passwords, TestEndpoint.identities(), audit, policyPage);
+            server.authentication(),
+            passwords,
+            TestEndpoint.identities(),
+            audit,
+            policyPage,
+            Optional.of(tokens));
     server.serveWebInterface(
         new WebHandler(
             routes, new BrowserLogins(services, loginLifetime, clock), access::isAdministrator));

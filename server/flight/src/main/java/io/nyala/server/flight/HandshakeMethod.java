@@ -23,13 +23,21 @@ final class HandshakeMethod implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     call.sendHeaders(new Metadata());
-    call.request(1);
+    call.request(2);
     return new ServerCall.Listener<>() {
+      private boolean hasAnswered;
+
       @Override
       @SuppressWarnings("unchecked") // the method's type of response
       public void onMessage(Q message) {
-        call.sendMessage((A) HandshakeResponse.getDefaultInstance());
-        call.request(1);
+        if (hasAnswered) {
+          call.close(
+              Status.INVALID_ARGUMENT.withDescription("A handshake has one message."),
+              new Metadata());
+        } else {
+          hasAnswered = true;
+          call.sendMessage((A) HandshakeResponse.getDefaultInstance());
+        }
       }
 
       @Override

@@ -2,6 +2,7 @@ package io.nyala.server.flight;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.grpc.ServerCall;
 import java.io.IOException;
@@ -32,8 +33,11 @@ final class RequestCheck {
   /** Protocol Buffers keeps each unknown field in objects of 50 times its size. */
   private static final int MAX_PROTOBUF_FIELDS = 20_000;
 
-  /** An action holds an Any, which holds a command, which holds a map of options. */
-  private static final int MAX_PROTOBUF_DEPTH = 6;
+  /** The body of an action can be a message of any depth that Flight defines. */
+  private static final int ACTION_DEPTH = 6;
+
+  /** A packed command has these bytes after the tag and the length of its first field. */
+  private static final ByteString COMMAND_PREFIX = ByteString.copyFromUtf8("type.googleapis.com/");
 
   private static final int MAX_SCHEMA_DEPTH = 64;
   private static final long MAX_SCHEMA_BYTES = 16 << 20;
@@ -54,6 +58,7 @@ final class RequestCheck {
   }
 
   private final boolean isUpload;
+  private final boolean isAction;
 
   private boolean hasSchema;
   private int protobufFields;
@@ -61,6 +66,7 @@ final class RequestCheck {
 
   RequestCheck(ServerCall<?, ?> call) {
     this.isUpload = isUpload(call);
+    this.isAction = "DoAction".equals(call.getMethodDescriptor().getBareMethodName());
   }
 
   /** Returns whether the client of a call sends Arrow's batches. */
@@ -71,14 +77,12 @@ final class RequestCheck {
 
   void accept(byte[] message) throws IOException {
     protobufFields = 0;
-    CodedInputStream in = CodedInputStream.newInstance(message);
-    countFields(in, 0);
-    require(protobufFields <= MAX_PROTOBUF_FIELDS, "it has too many fields");
-    if (!isUpload) {
-      return;
+    countFields(
+        UnsafeByteOperations.unsafeWrap(message), isAction ? ACTION_DEPTH : isUpload ? 1 : 0, true);
+    if (isUpload) {
+      FlightData data = FlightData.parseFrom(message);
+      checkHeader(data.getDataHeader(), data.getDataBody().size());
     }
-    FlightData data = FlightData.parseFrom(message);
-    checkHeader(data.getDataHeader(), data.getDataBody().size());
   }
 
   /** Returns a message with only the descriptor of an upload's first message. */
@@ -95,31 +99,41 @@ final class RequestCheck {
   }
 
   /**
-   * Counts the fields that a parser could find. Commands are nested as bytes, so all bytes count as
-   * a message until they fail to parse.
+   * Counts the fields that a parser would find before it fails.
+   *
+   * @param depth how many levels of nested bytes may be messages
+   * @param mayHoldCommand whether nested bytes are either a packed command, or SQL text
    */
-  private void countFields(CodedInputStream in, int depth) {
+  private void countFields(ByteString message, int depth, boolean mayHoldCommand)
+      throws RefusedRequestException {
+    CodedInputStream in = message.newCodedInput();
     try {
       for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-        if (++protobufFields > MAX_PROTOBUF_FIELDS) {
-          return;
-        }
+        require(++protobufFields <= MAX_PROTOBUF_FIELDS, "it has too many fields");
         int type = WireFormat.getTagWireType(tag);
-        boolean isArrowData = isUpload && depth == 0 && WireFormat.getTagFieldNumber(tag) != 1;
-        if (type == WireFormat.WIRETYPE_LENGTH_DELIMITED
-            && depth < MAX_PROTOBUF_DEPTH
-            && !isArrowData) {
-          int limit = in.pushLimit(in.readRawVarint32());
-          countFields(in, depth + 1);
-          in.skipRawBytes(in.getBytesUntilLimit());
-          in.popLimit(limit);
+        if (type == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+          int length = in.readRawVarint32();
+          in.skipRawBytes(length);
+          ByteString nested =
+              message.substring(in.getTotalBytesRead() - length, in.getTotalBytesRead());
+          if (mayHoldCommand && length > 2 && nested.substring(2).startsWith(COMMAND_PREFIX)) {
+            countFields(nested, 1, false);
+          } else if (depth > 0
+              && !(isUpload
+                  && mayHoldCommand
+                  && WireFormat.getTagFieldNumber(tag)
+                      != FlightData.FLIGHT_DESCRIPTOR_FIELD_NUMBER)) {
+            countFields(nested, depth - 1, mayHoldCommand);
+          }
         } else if (type != WireFormat.WIRETYPE_START_GROUP
             && type != WireFormat.WIRETYPE_END_GROUP) {
           in.skipField(tag);
         }
       }
+    } catch (RefusedRequestException e) {
+      throw e;
     } catch (IOException notAMessage) {
-      // A parser would stop here too.
+      // A parser stops here too.
     }
   }
 

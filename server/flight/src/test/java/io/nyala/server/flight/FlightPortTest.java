@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.flatbuffers.FlatBufferBuilder;
+import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import io.nyala.security.audit.LoginAudit;
 import io.nyala.transport.testing.TestCertificate;
@@ -349,6 +350,24 @@ class FlightPortTest {
     Arrays.fill(manyFields, (byte) 0x78);
 
     assertThat(call(raw(), "DoAction").send(manyFields).end().status()).contains("too many fields");
+    ByteString text = ByteString.copyFrom(manyFields);
+    ByteString command =
+        Any.newBuilder().setTypeUrl("type.googleapis.com/x").setValue(text).build().toByteString();
+    assertThat(
+            call(raw(), "GetSchema")
+                .send(DESCRIPTOR.toBuilder().setCmd(command).build().toByteArray())
+                .end()
+                .status())
+        .contains("too many fields");
+    assertThat(
+            call(raw(), "GetSchema")
+                .send(DESCRIPTOR.toBuilder().setCmd(text).build().toByteArray())
+                .end()
+                .status())
+        .as("SQL text reaches the producer")
+        .startsWith("12 ");
+    assertThat(call(raw(), "Handshake").send(new byte[0]).send(new byte[0]).end().status())
+        .contains("one message");
     assertThat(call(raw(), "DoGet").send(new byte[] {10, 99}).end().status()).startsWith("3 ");
     assertThat(upload()).contains("no message");
     assertThat(upload(new byte[0])).contains("no descriptor");

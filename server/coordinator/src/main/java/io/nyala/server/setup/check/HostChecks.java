@@ -4,6 +4,7 @@ import io.nyala.engine.config.ExecutorKeys;
 import io.nyala.engine.spill.SpillConfig;
 import io.nyala.security.PolicyAdminKeys;
 import io.nyala.security.SecurityKeys;
+import io.nyala.server.flight.FlightKeys;
 import io.nyala.server.http.HttpKeys;
 import io.nyala.server.launcher.CoordinatorKeys;
 import io.nyala.server.setup.ProcessKind;
@@ -140,6 +141,7 @@ final class HostChecks {
               CoordinatorKeys.THRIFT_PORT,
               CoordinatorKeys.LDAP_PORT,
               ThriftHttpKeys.PORT,
+              FlightKeys.PORT,
               HttpKeys.PORT);
       case EXECUTOR -> List.of(ExecutorKeys.INTERNAL_PORT);
       case POLICY_ADMIN -> List.of(PolicyAdminKeys.PORT);

@@ -3,7 +3,9 @@ package io.nyala.server.setup.check;
 import io.nyala.engine.config.EngineConfig;
 import io.nyala.security.KeyFile;
 import io.nyala.security.SecurityKeys;
+import io.nyala.security.authentication.DelegationTokenConfigKeys;
 import io.nyala.security.kerberos.PrincipalMapping;
+import io.nyala.server.flight.FlightKeys;
 import io.nyala.server.http.HttpKeys;
 import io.nyala.server.launcher.LauncherChecks;
 import io.nyala.server.schedule.ScheduleConfig;
@@ -30,6 +32,12 @@ final class SettingChecks {
         "settings",
         Remedies.of("Correct the setting in nyala-site.xml; nyala config <key> explains it."),
         () -> checkSettings(process));
+    if (process.isCoordinator() && process.site().get(FlightKeys.PORT) >= 0) {
+      checklist.check(
+          "Flight tokens",
+          Remedies.of("See docs/flight-sql.md."),
+          () -> checkFlightTokens(process.site()));
+    }
   }
 
   /**
@@ -56,6 +64,16 @@ final class SettingChecks {
       }
     }
     return Finding.ok("No wrong setting was found.");
+  }
+
+  private static Finding checkFlightTokens(SiteConfiguration site) {
+    return site.get(DelegationTokenConfigKeys.SIGNING_KEY_FILE).isEmpty()
+        ? Finding.warning(
+            "A token for Flight SQL holds only on the coordinator that issued it, until that restarts.",
+            "Give all coordinators the same key in "
+                + DelegationTokenConfigKeys.SIGNING_KEY_FILE.name()
+                + "; see docs/flight-sql.md.")
+        : Finding.ok("Tokens for Flight SQL hold on all coordinators with this key.");
   }
 
   private static Finding checkPoolFile(Path file) {
