@@ -27,6 +27,10 @@ import java.util.stream.Stream;
  */
 public final class CodePageChooser {
   private static final Pattern CARON = Pattern.compile("[šŠžŽ]");
+
+  /** The ISO code pages decode the bytes that they do not use as control characters. */
+  private static final Pattern UNASSIGNED = Pattern.compile("[\\x80-\\x9f\\ufffd]");
+
   private static final int MAX_CHOICES = 6;
   private static final int MIN_DETECTOR_BYTES = 12;
   private static final int MIN_CONFIDENCE = 20;
@@ -160,7 +164,7 @@ public final class CodePageChooser {
       boolean isValid =
           page.isMultiByte()
               ? !pagesByText.containsKey(text) && validator.isValid(charset)
-              : new String(sample.distinctBytes(), charset).indexOf('\ufffd') < 0;
+              : !UNASSIGNED.matcher(new String(sample.distinctBytes(), charset)).find();
       if (isValid) {
         pagesByText.computeIfAbsent(text, unused -> new ArrayList<>()).add(page);
       }

@@ -35,7 +35,7 @@ final class Spelling {
               // control characters, and signs that texts hardly use
               "[^\\p{ASCII}\\p{L}\\p{M}\\p{Nd}"
                   + COMMON_SIGNS
-                  + "\u2010-\u266f\u3000-\u33ff\uff01-\uff65\uffe0-\uffe6]",
+                  + "\u2010-\u266f\u3000-\u33ff\uff01-\uff60\uff65\uffe0-\uffe6]",
               "[\u2500-\u259fˆˇƒ†‡‚ÿ]|(?<=\\p{L})‹|(?<=\\p{L})[\u2200-\u22ff\u25a0]|[\u2200-\u22ff\u25a0](?=\\p{L})",
               // signs in or beside a word, apart from units such as m², µg and £m
               "(?<=\\p{L})[€£¥¢“”„«»‹›•§©®™±÷²³¼½¾‰¿¡№](?=[" + LATIN + "]|[" + ALPHABETS + "])",
@@ -83,7 +83,7 @@ final class Spelling {
                   + ")|(?<=\\p{L})þ|^[ðý]",
               "(?<!"
                   + VOWEL
-                  + ")(?!(?<=r)č(k|n|$)|(?<=^k)č$)[čćřłńňŕĺľďţşğģņļķ](?!"
+                  + ")(?!(?<=r)č(k|n|$)|(?<=^k)č$|čn[íěáéýoia])[čćřłńňŕĺľďţşğģņļķ](?!"
                   + VOWEL
                   + "|[rl])",
               "(?<!" + VOWEL + ")[řŕ][rl]|č" + CONSONANT + "{1,2}es?$"),

@@ -5,6 +5,7 @@ import io.nyala.cli.client.Printable;
 import io.nyala.transfer.value.WrittenDate;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -21,6 +22,7 @@ final class SeparatorDetector {
   private static final List<Character> UNUSUAL =
       List.of(':', '~', '^', '#', '!', '\037', '\036', '¦', '§', 'þ');
   private static final Pattern ALIGNED_NUMBERS = Pattern.compile(" *-?[\\d.]+ {2,}-?[\\d.]+");
+  private static final Pattern COMMA_OUTSIDE_NUMBER = Pattern.compile("(?<!\\d),|,(?!\\d)");
   private static final int SAMPLE_ROWS = 200;
 
   private final CsvSample.Text sample;
@@ -51,6 +53,8 @@ final class SeparatorDetector {
         fits.add(parse(sample, candidate));
       }
     }
+    List<CsvSample> all = List.copyOf(fits);
+    fits.removeIf(fit -> all.stream().anyMatch(other -> splitsOnlyNumbersOf(fit, other)));
     int mostRows = fits.stream().mapToInt(SeparatorDetector::score).max().orElse(0);
     fits.removeIf(fit -> mostRows == 0 || score(fit) < mostRows);
     if (fits.stream().allMatch(fit -> 2 * mostRows < fit.rows().size() || hasAlignedNumbers(fit))) {
@@ -66,9 +70,13 @@ final class SeparatorDetector {
     if (fits.isEmpty() || (expected == '\t' && separators.contains('\t'))) {
       return expected;
     }
-    if (fits.size() == 1) {
-      return separators.get(0);
+    if (fits.stream().anyMatch(SeparatorDetector::hasQuotesOnlyAroundFields)) {
+      fits.removeIf(fit -> !fit.hasQuotedField());
     }
+    if (fits.size() == 1) {
+      return fits.get(0).dialect().separator();
+    }
+    fits.sort(Comparator.comparingInt(fit -> -fit.usualWidth()));
     return ask(
         fits.stream().map(fit -> choice(fit.dialect().separator(), fit.usualWidth())).toList());
   }
@@ -81,6 +89,32 @@ final class SeparatorDetector {
   private static boolean hasAlignedNumbers(CsvSample fit) {
     return fit.dialect().separator() == '\t'
         && fit.rows().stream().allMatch(row -> ALIGNED_NUMBERS.matcher(row.text(0)).lookingAt());
+  }
+
+  /** Returns whether the commas that seem to split rows are decimal marks in the other's fields. */
+  private static boolean splitsOnlyNumbersOf(CsvSample fit, CsvSample other) {
+    char separator = other.dialect().separator();
+    if (fit.dialect().separator() != ','
+        || (separator != ';' && separator != '\t')
+        || other.usualWidth() <= fit.usualWidth()
+        || other.regularRows().size() < 2) {
+      return false;
+    }
+    return fit.regularRows().stream()
+        .map(row -> String.join(",", row.texts()))
+        .allMatch(
+            line -> line.indexOf(separator) >= 0 && !COMMA_OUTSIDE_NUMBER.matcher(line).find());
+  }
+
+  private static boolean hasQuotesOnlyAroundFields(CsvSample fit) {
+    return fit.hasQuotedField()
+        && fit.rows().stream()
+            .allMatch(
+                row ->
+                    IntStream.range(0, row.size())
+                        .allMatch(
+                            i ->
+                                row.isQuoted(i) || row.text(i).indexOf(fit.dialect().quote()) < 0));
   }
 
   private static int score(CsvSample fit) {

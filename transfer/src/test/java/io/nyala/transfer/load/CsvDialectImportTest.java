@@ -86,6 +86,17 @@ class CsvDialectImportTest {
   }
 
   @Test
+  void takesNoDecimalCommaForTheSeparator() throws IOException {
+    assertThat(
+            rows(
+                "Opening;1,50\nClosing;4,25\n\nid;text;sum\n1;a;1,25\n2;b;1,50\n",
+                "--header-line",
+                "4"))
+        .containsExactly("1|a|1.25", "2|b|1.50");
+    assertThat(rows("id;name, first\n1;\"Doe, Jo\"\n")).containsExactly("1|Doe, Jo");
+  }
+
+  @Test
   void splitsAtSpacesOrAsks() throws IOException {
     assertThat(rows("id  city  price\n 1  Rome   2.5\n12  \"New York\"\t3.5\n"))
         .containsExactly("1|Rome|2.5", "12|New York|3.5");
