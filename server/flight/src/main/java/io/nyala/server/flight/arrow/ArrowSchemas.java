@@ -21,16 +21,15 @@ import java.util.Set;
 import org.apache.arrow.flight.sql.FlightSqlColumnMetadata;
 import org.apache.arrow.vector.types.DateUnit;
 import org.apache.arrow.vector.types.FloatingPointPrecision;
-import org.apache.arrow.vector.types.IntervalUnit;
 import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.FieldType;
 import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
- * Maps SQL types to Arrow types. Two types avoid their closest Arrow type, because pyarrow cannot
- * convert it for pandas: a UNIONTYPE is a struct of its tag and its members, and a year-month
- * interval is an interval of months, days and nanoseconds.
+ * Maps SQL types to Arrow types. Two types avoid their closest Arrow type, because pandas cannot
+ * use it: a UNIONTYPE is a struct of its tag and its members, and a year-month interval is text
+ * such as 1-2.
  */
 public final class ArrowSchemas {
   private static final int SECONDS_PER_HOUR = 3600;
@@ -95,12 +94,12 @@ public final class ArrowSchemas {
       case DECIMAL ->
           new ArrowType.Decimal(
               ((DecimalType) type).precision(), ((DecimalType) type).scale(), 2 * Long.SIZE);
-      case STRING, VARCHAR, CHAR -> ArrowType.Utf8.INSTANCE;
+      case STRING, VARCHAR, CHAR, INTERVAL_YEAR_MONTH -> ArrowType.Utf8.INSTANCE;
       case BINARY -> ArrowType.Binary.INSTANCE;
       case DATE -> new ArrowType.Date(DateUnit.DAY);
       case TIMESTAMP -> new ArrowType.Timestamp(unit.arrowUnit(), null);
       case TIMESTAMPLOCALTZ -> new ArrowType.Timestamp(unit.arrowUnit(), zoneName(zone));
-      case INTERVAL_YEAR_MONTH -> new ArrowType.Interval(IntervalUnit.MONTH_DAY_NANO);
+
       case INTERVAL_DAY_TIME -> new ArrowType.Duration(unit.arrowUnit());
       case ARRAY -> ArrowType.List.INSTANCE;
       case MAP -> new ArrowType.Map(false);

@@ -77,10 +77,21 @@ final class BatchMeasurement extends ValueTraversal {
   void acceptValues(ColumnLayout column, VectorView view, int from, int to) {
     acceptNulls(column, to - from);
     if (column.hasBytes() && !isStopped) {
-      long bytes = countStringBytes(column, view, from, to);
+      long bytes =
+          column.kind() == TypeKind.INTERVAL_YEAR_MONTH
+              ? countIntervalBytes(view, from, to)
+              : countStringBytes(column, view, from, to);
       counts[2 * column.id() + 1] += bytes;
       addWeight(bytes);
     }
+  }
+
+  private long countIntervalBytes(VectorView view, int from, int to) {
+    long bytes = 0;
+    for (int row = from; row < to; row++) {
+      bytes += formatMonths(view, row).size();
+    }
+    return bytes;
   }
 
   private long countStringBytes(ColumnLayout column, VectorView view, int from, int to) {

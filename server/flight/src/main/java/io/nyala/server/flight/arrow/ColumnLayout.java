@@ -34,9 +34,9 @@ record ColumnLayout(int id, String label, DataType type, int width, List<ColumnL
       case VOID, UNSUPPORTED, BOOLEAN, STRUCT, UNION -> 0;
       case TINYINT -> 1;
       case SMALLINT -> 2;
-      case INT, FLOAT, DATE, STRING, VARCHAR, CHAR, BINARY, ARRAY, MAP -> 4;
+      case INT, FLOAT, DATE, STRING, VARCHAR, CHAR, BINARY, INTERVAL_YEAR_MONTH, ARRAY, MAP -> 4;
       case BIGINT, DOUBLE, TIMESTAMP, TIMESTAMPLOCALTZ, INTERVAL_DAY_TIME -> 8;
-      case DECIMAL, INTERVAL_YEAR_MONTH -> 16;
+      case DECIMAL -> 16;
     };
   }
 
@@ -57,7 +57,9 @@ record ColumnLayout(int id, String label, DataType type, int width, List<ColumnL
   }
 
   boolean hasBytes() {
-    return kind() == TypeKind.BINARY || type.isCharacter();
+    return kind() == TypeKind.BINARY
+        || kind() == TypeKind.INTERVAL_YEAR_MONTH
+        || type.isCharacter();
   }
 
   /** Returns the number of characters to which values are padded; 0 for types other than CHAR. */

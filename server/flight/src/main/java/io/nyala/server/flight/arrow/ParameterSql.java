@@ -1,5 +1,7 @@
 package io.nyala.server.flight.arrow;
 
+import static java.util.stream.Collectors.joining;
+
 import io.nyala.semantics.text.DateText;
 import io.nyala.semantics.value.BytesBuilder;
 import io.nyala.spi.expression.ByteString;
@@ -28,7 +30,11 @@ public final class ParameterSql {
   /** Takes a literal of {@link ArrowParameters}. */
   public static String of(Literal literal) {
     ParameterSql writer = new ParameterSql();
-    writer.append(literal.type(), literal.value());
+    if (literal.type().isNested() && literal.value() != null) {
+      writer.appendPart(literal.type(), literal.value());
+    } else {
+      writer.append(literal.type(), literal.value());
+    }
     return writer.sql.toString();
   }
 
@@ -100,22 +106,64 @@ public final class ParameterSql {
     sql.append('\'');
   }
 
-  /** Gives a part of a nested value its exact type, because nested types are rarely converted. */
+  /**
+   * Gives a nested value or one of its parts the exact type. Without a cast, an empty map or an
+   * array of NULLs would hold strings, and would turn its neighbours into strings.
+   */
   private void appendPart(DataType type, @Nullable Object value) {
-    boolean needsCast =
-        value == null
-            ? !type.isNested() && !type.equals(DataType.VOID)
-            : type.isInteger() && !type.equals(DataType.INT);
-    if (needsCast) {
+    boolean isEmpty = value == null || value.equals(Map.of());
+    if (isEmpty
+        ? type.equals(DataType.VOID) || isInterval(type)
+        : !type.isInteger() || type.equals(DataType.INT)) {
+      append(type, value);
+    } else {
       sql.append("CAST(");
       append(type, value);
-      sql.append(" AS ").append(type.hiveName()).append(')');
-    } else {
-      append(type, value);
+      sql.append(" AS ").append(typeText(type)).append(')');
     }
   }
 
+  private static String typeText(DataType type) {
+    if (type instanceof StructType struct) {
+      return struct.fields().stream()
+          .map(field -> quoteFieldName(field.name()) + ":" + typeText(field.type()))
+          .collect(joining(",", "struct<", ">"));
+    }
+    if (type.isNested()) {
+      return type.children().stream()
+          .map(ParameterSql::typeText)
+          .collect(joining(",", type.kind() + "<", ">"));
+    }
+    if (isInterval(type)) {
+      throw ArrowParameterTypes.unsupported(
+          "an empty or NULL array, map or struct of intervals", "Bind the intervals as strings.");
+    }
+    return type.equals(DataType.VOID) ? "string" : type.hiveName();
+  }
+
+  /** HiveQL's grammar has no names for these types. */
+  private static boolean isInterval(DataType type) {
+    return type.equals(DataType.INTERVAL_DAY_TIME) || type.equals(DataType.INTERVAL_YEAR_MONTH);
+  }
+
+  /** Allows only names that mean the same under all settings for quotes and variables. */
+  private static String quoteFieldName(String name) {
+    if (!name.matches("[\\p{L}\\p{N}_ ]+")) {
+      throw ArrowParameterTypes.unsupported(
+          "an empty or NULL value of a struct type with punctuation in a field name",
+          "Rename the field.");
+    }
+    return "`" + name + "`";
+  }
+
   private void appendArray(DataType elementType, List<?> elements) {
+    if (elements.isEmpty()) {
+      // CAST cannot give array() nested elements.
+      sql.append("array_slice(array(");
+      appendPart(elementType, null);
+      sql.append("), 0, 0)");
+      return;
+    }
     sql.append("array(");
     for (int i = 0; i < elements.size(); i++) {
       sql.append(i == 0 ? "" : ", ");

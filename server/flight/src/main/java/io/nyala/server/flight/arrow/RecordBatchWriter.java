@@ -1,5 +1,6 @@
 package io.nyala.server.flight.arrow;
 
+import io.nyala.semantics.value.BytesBuilder;
 import io.nyala.semantics.value.Utf8;
 import io.nyala.semantics.vector.VectorView;
 import io.nyala.server.flight.arrow.RecordBatchBody.ColumnBuffers;
@@ -74,6 +75,8 @@ final class RecordBatchWriter extends ValueTraversal {
           writeBooleans(target, view, from, to);
         } else if (column.kind() == TypeKind.DECIMAL) {
           writeShortDecimals(at, view, from, to);
+        } else if (column.kind() == TypeKind.INTERVAL_YEAR_MONTH) {
+          writeMonths(target, at, view, from, to);
         } else {
           writeIntegers(column, at, view, from, to);
         }
@@ -104,7 +107,15 @@ final class RecordBatchWriter extends ValueTraversal {
     }
   }
 
-  /** Also writes year-month intervals, whose first four bytes are the months. */
+  private void writeMonths(ColumnBuffers target, int start, VectorView view, int from, int to) {
+    for (int row = from, at = start; row < to; row++, at += Integer.BYTES) {
+      BytesBuilder text = formatMonths(view, row);
+      block.put(target.strings + target.lastOffset, text.array(), 0, text.size());
+      target.lastOffset += text.size();
+      block.putInt(at + Integer.BYTES, target.lastOffset);
+    }
+  }
+
   private void writeIntegers(ColumnLayout column, int start, VectorView view, int from, int to) {
     long[] values = ((LongVector) view.flat()).values();
     int width = column.width();

@@ -1,5 +1,7 @@
 package io.nyala.server.flight.arrow;
 
+import io.nyala.semantics.text.DateText;
+import io.nyala.semantics.value.BytesBuilder;
 import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 abstract class ValueTraversal {
   /** Ends the traversal early if a subclass sets it. */
   boolean isStopped;
+
+  private final BytesBuilder intervalText = new BytesBuilder();
 
   /** Receives the positions {@code from} to {@code to} (exclusive), without child columns. */
   abstract void acceptValues(ColumnLayout column, VectorView view, int from, int to);
@@ -37,6 +41,15 @@ abstract class ValueTraversal {
         visitField(column, field, view, from, to);
       }
     }
+  }
+
+  /** Returns the text of a year-month interval, empty for NULL. The next call overwrites it. */
+  final BytesBuilder formatMonths(VectorView view, int row) {
+    intervalText.reset();
+    if (!view.isNull(row)) {
+      DateText.appendYearMonthInterval(view.getLong(row), intervalText);
+    }
+    return intervalText;
   }
 
   private void visitNulls(ColumnLayout column, int count) {

@@ -78,6 +78,9 @@ final class ArrowParametersTest {
     IntervalMonthDayNanoVector days = new IntervalMonthDayNanoVector("p", allocator);
     days.setSafe(0, 0, -2, 0);
     assertThat(sql(days)).isEqualTo("INTERVAL '-2 00:00:00.000000000' DAY TO SECOND");
+    IntervalMonthDayNanoVector months = new IntervalMonthDayNanoVector("p", allocator);
+    months.setSafe(0, -14, 0, 0);
+    assertThat(sql(months)).isEqualTo("INTERVAL '-1-2' YEAR TO MONTH");
     IntervalMonthDayNanoVector mixed = new IntervalMonthDayNanoVector("p", allocator);
     mixed.setSafe(0, 1, 1, 0);
     assertThatThrownBy(() -> sql(mixed)).hasMessageContaining("also has days");

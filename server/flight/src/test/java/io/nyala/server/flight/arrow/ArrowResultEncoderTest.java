@@ -97,7 +97,7 @@ final class ArrowResultEncoderTest {
           for (int i = 0; i < types.size(); i++) {
             assertThat(actual.get(i).value())
                 .as("seed %d, row %d, %s", seed / 2, next, types.get(i))
-                .isEqualTo(padded(types.get(i), rows.get(next).get(i)));
+                .isEqualTo(asSent(types.get(i), rows.get(next).get(i)));
           }
         }
         stream.writeBatch();
@@ -142,17 +142,19 @@ final class ArrowResultEncoderTest {
     return slices;
   }
 
-  private static Object padded(DataType type, Object value) {
+  private static Object asSent(DataType type, Object value) {
     List<DataType> children = type.children();
     if (value instanceof String text && type instanceof CharType chars) {
       return text + " ".repeat(Math.max(0, chars.length() - (int) text.codePoints().count()));
+    } else if (value instanceof Long months && type.equals(DataType.INTERVAL_YEAR_MONTH)) {
+      return (months < 0 ? "-" : "") + Math.abs(months) / 12 + "-" + Math.abs(months) % 12;
     } else if (value instanceof List<?> list) {
       return IntStream.range(0, list.size())
-          .mapToObj(i -> padded(children.get(type instanceof ArrayType ? 0 : i), list.get(i)))
+          .mapToObj(i -> asSent(children.get(type instanceof ArrayType ? 0 : i), list.get(i)))
           .toList();
     } else if (value instanceof Map<?, ?> map) {
       Map<Object, Object> entries = new LinkedHashMap<>();
-      map.forEach((k, v) -> entries.put(padded(children.get(0), k), padded(children.get(1), v)));
+      map.forEach((k, v) -> entries.put(asSent(children.get(0), k), asSent(children.get(1), v)));
       return entries;
     }
     return value;
@@ -172,7 +174,7 @@ final class ArrowResultEncoderTest {
     for (DataType type : List.of(DataType.STRING, new CharType(4))) {
       try (VectorSchemaRoot root = firstBatch(type, texts, TimestampUnit.MICROS)) {
         for (int i = 0; i < size; i++) {
-          String expected = (String) padded(type, new String(data, i, lengths[i], UTF_8));
+          String expected = (String) asSent(type, new String(data, i, lengths[i], UTF_8));
           assertThat(((VarCharVector) root.getVector(0)).get(i))
               .isEqualTo(expected.getBytes(UTF_8));
         }

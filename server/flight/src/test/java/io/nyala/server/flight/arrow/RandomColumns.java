@@ -91,8 +91,8 @@ record RandomColumns(Random random) {
       case SMALLINT -> (long) (short) random.nextInt();
       case INT, INTERVAL_YEAR_MONTH -> (long) random.nextInt();
       case BIGINT -> random.nextLong();
-      case FLOAT -> (double) Float.intBitsToFloat(random.nextInt());
-      case DOUBLE -> Double.longBitsToDouble(random.nextLong());
+      case FLOAT -> (double) (float) floatingPoint();
+      case DOUBLE -> floatingPoint();
       case DECIMAL -> decimal((DecimalType) type);
       case STRING, VARCHAR, CHAR -> text();
       case BINARY -> new ByteString(BigInteger.valueOf(random.nextLong()).toByteArray());
@@ -119,6 +119,11 @@ record RandomColumns(Random random) {
         yield fields;
       }
     };
+  }
+
+  private double floatingPoint() {
+    double[] choices = {Double.NaN, -0.0, Double.NEGATIVE_INFINITY, random.nextGaussian() * 1e9};
+    return choices[Math.min(random.nextInt(10), choices.length - 1)];
   }
 
   private BigDecimal decimal(DecimalType type) {
