@@ -64,7 +64,7 @@ public final class HttpKeys {
           "",
           "Addresses of the load balancer that the page Connect shows, comma-separated, such as"
               + " thrift=sql.example.com:10000,thrift-http=sql.example.com:443. The ports are named"
-              + " thrift, thrift-ldap and thrift-http. If empty, the page shows the host of the first"
+              + " thrift, thrift-ldap, thrift-http and flight. If empty, the page shows the host of the first"
               + " principal in nyala.kerberos.balancer.principals with this coordinator's ports.");
 
   public static final List<ConfigKey<?>> KEYS =

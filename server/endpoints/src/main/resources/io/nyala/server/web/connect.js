@@ -42,7 +42,7 @@ const driverSection = driver => section('JDBC driver', driver
 
 export async function show(page) {
   useStyles('connect.css');
-  const {driver, choices} = await callApi('GET', '/api/ui/connect');
+  const {driver, choices, flight} = await callApi('GET', '/api/ui/connect');
   const tool = select('tool', choices[0].tools.map(({id, name}) => [id, name]), page.parameters.get('tool'));
   const connection = select('connection', choices.map(({id, title}) => [id, title]), page.parameters.get('connection'));
   const settings = element('div', {id: 'settings'});
@@ -66,5 +66,7 @@ export async function show(page) {
       driverSection(driver),
       section('Settings for your tool',
           element('div', {class: 'bar', onchange}, labelled('Tool', tool, 'choice'), labelled('Connection', connection, 'wide')),
-          settings));
+          settings),
+      flight.length > 0 && section('Arrow Flight SQL',
+          element('div', {id: 'flight'}, quiet('The fastest way to fetch large results.'), flight.map(toolPart))));
 }

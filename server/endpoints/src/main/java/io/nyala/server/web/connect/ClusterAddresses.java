@@ -8,6 +8,8 @@ import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.transport.sasl.ServicePrincipal;
+import io.nyala.transport.tls.ServerTls;
+import io.nyala.transport.tls.TlsConfigKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,6 +51,7 @@ public final class ClusterAddresses {
   private final AcceptedPrincipals principals;
   private final CoordinatorNames running;
   private final String zooKeeperQuorum;
+  private final String webUrl;
   private final List<String> coordinatorHosts;
   private final Map<String, HostPort> balancersByListener;
 
@@ -67,6 +70,12 @@ public final class ClusterAddresses {
     this.principals = principals;
     this.running = running;
     this.zooKeeperQuorum = cluster.quorum().replaceAll("\\s", "");
+    boolean webUsesTls =
+        ServerTls.isEnabledFor(configuration, "status")
+            && !configuration.get(TlsConfigKeys.KEY_STORE).isEmpty();
+    this.webUrl =
+        (webUsesTls ? "https://" : "http://")
+            + new HostPort(principals.own().host(), configuration.get(HttpKeys.PORT));
     this.coordinatorHosts = hostsOf(cluster.coordinatorPrincipals(), principals.own());
     String balancers = configuration.get(HttpKeys.BALANCER_ADDRESSES);
     this.balancersByListener =
@@ -127,13 +136,27 @@ public final class ClusterAddresses {
     return addresses;
   }
 
-  /** Returns all ways to connect, the recommended way first. */
+  /** Returns the settings for the Flight port, if it is open. They prefer the load balancer. */
+  Optional<FlightTools> flightTools() {
+    return listeners.stream()
+        .filter(ClientListener::usesFlight)
+        .findFirst()
+        .map(
+            listener ->
+                new FlightTools(
+                    listener,
+                    balancersByListener.getOrDefault(
+                        listener.name(), new HostPort(principals.own().host(), listener.port())),
+                    webUrl));
+  }
+
+  /** Returns all ways to connect by Thrift, the recommended way first. */
   List<ConnectionChoice> choices() {
     List<ConnectionChoice> choices = new ArrayList<>();
     for (Route route : Route.values()) {
       for (LoginMethod login : LoginMethod.values()) {
         for (ClientListener listener : listeners) {
-          if (listener.logins().contains(login)) {
+          if (!listener.usesFlight() && listener.logins().contains(login)) {
             choice(route, listener, login).ifPresent(choices::add);
           }
         }

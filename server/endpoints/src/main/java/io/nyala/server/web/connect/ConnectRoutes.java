@@ -25,7 +25,8 @@ public record ConnectRoutes(ClusterAddresses addresses, DriverJar driver) {
   private record ChoiceAnswer(
       String id, String title, boolean isEncrypted, List<ToolAnswer> tools) {}
 
-  private record ConnectAnswer(Optional<DriverFacts> driver, List<ChoiceAnswer> choices) {}
+  private record ConnectAnswer(
+      Optional<DriverFacts> driver, List<ChoiceAnswer> choices, List<ToolSettings> flight) {}
 
   public void addTo(WebRoutes routes) {
     routes.addGet("/api/ui/connect", this::describePage);
@@ -46,7 +47,8 @@ public record ConnectRoutes(ClusterAddresses addresses, DriverJar driver) {
   private ConnectAnswer describePage(WebRequest request) {
     return new ConnectAnswer(
         driver.load().map(ConnectRoutes::describeDriver),
-        addresses.choices().stream().map(choice -> describe(choice, request.user())).toList());
+        addresses.choices().stream().map(choice -> describe(choice, request.user())).toList(),
+        addresses.flightTools().map(tools -> tools.settings(request.user())).orElse(List.of()));
   }
 
   private static DriverFacts describeDriver(LoadedJar jar) {

@@ -166,7 +166,7 @@ final class JdbcTools {
         + (choice.usesKerberos() ? ";principal=" + choice.principal() : "");
   }
 
-  private static String quoteForShell(String text) {
+  static String quoteForShell(String text) {
     return "'" + text.replace("'", "'\\''") + "'";
   }
 }

@@ -102,7 +102,8 @@ final class PythonTools {
     return "connection = " + function + "(\n    " + String.join(",\n    ", argumentLines) + ")";
   }
 
-  private static String quote(String text) {
+  /** Returns a string literal of Python. */
+  static String quote(String text) {
     return "'" + text.replace("\\", "\\\\").replace("'", "\\'") + "'";
   }
 }

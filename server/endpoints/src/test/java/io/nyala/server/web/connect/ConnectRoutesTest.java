@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nyala.security.admin.Browser;
 import io.nyala.server.web.TestWebServer;
+import io.nyala.server.web.connect.ClientListener.LoginMethod;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpResponse;
@@ -40,7 +41,9 @@ final class ConnectRoutesTest {
     Files.writeString(jars.resolve("nyala-jdbc-1.2.jar"), "abc");
     Files.writeString(jars.resolve("other.jar"), "secret");
     Files.writeString(directory.resolve("keytab"), "secret");
-    ClusterAddresses addresses = ConnectSample.addresses(ConnectSample.listeners(true, MARKUP), "");
+    ClusterAddresses addresses =
+        ConnectSample.addresses(
+            ConnectSample.listenersWithFlight(MARKUP, LoginMethod.values()), "");
     web = new TestWebServer(new ConnectRoutes(addresses, new DriverJar(jars))::addTo);
   }
 
@@ -127,6 +130,7 @@ final class ConnectRoutesTest {
       browser.value("location.hash = '#connect?tool=<b>x</b>&connection=direct-http-kerberos'");
       browser.await("document.body.dataset.page === 'connect'");
       assertThat(browser.text()).contains(SHA_256, "httpPath=" + MARKUP).doesNotContain("<b>");
+      assertThat(browser.text()).contains("grpc+tls://c1.example.com:10003");
       assertThat(browser.value("document.querySelectorAll('img, b').length").asInt()).isZero();
 
       browser.tabTo("select[name=tool]");

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The configuration of the coordinator c1 in a cluster with the coordinators c1, c2 and c3. */
-final class ConnectSample {
+public final class ConnectSample {
   private static final String COORDINATORS =
       "nyala/c2.example.com@EX,nyala/c1.example.com@EX,nyala/c3.example.com@EX,other/c4@EX";
 
@@ -51,8 +51,16 @@ final class ConnectSample {
             Optional.of("nyala/http")));
   }
 
+  /** Returns the three ports with TLS, and the port of Flight SQL. */
+  public static List<ClientListener> listenersWithFlight(String httpPath, LoginMethod... logins) {
+    ClientListener flight =
+        new ClientListener(
+            "flight", 10003, true, Optional.empty(), Set.of(logins), Set.of(), Optional.empty());
+    return Stream.concat(listeners(true, httpPath).stream(), Stream.of(flight)).toList();
+  }
+
   /** Returns the addresses while c2 runs with another port than c1, and c3 is down. */
-  static ClusterAddresses addresses(
+  public static ClusterAddresses addresses(
       List<ClientListener> listeners, String balancerAddresses, String... balancerPrincipals) {
     return new ClusterAddresses(
         new SiteConfiguration(

@@ -5,6 +5,7 @@ import static io.nyala.server.web.connect.ConnectSample.listeners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.server.web.connect.ClientListener.LoginMethod;
 import io.nyala.spi.error.NyalaException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -103,5 +104,27 @@ final class ToolSettingsTest {
     assertThatThrownBy(() -> addresses(TLS, text))
         .isInstanceOf(NyalaException.class)
         .hasMessageContaining("nyala.http.connect.balancer");
+  }
+
+  @Test
+  void flightIsShownOnlyIfItsPortIsOpenAndIsNoChoiceOfThriftTools() {
+    assertThat(addresses(TLS, "").flightTools()).isEmpty();
+    ClusterAddresses open =
+        addresses(ConnectSample.listenersWithFlight("sql", LoginMethod.KERBEROS), "");
+    assertThat(open.choices()).hasSameSizeAs(addresses(TLS, "").choices());
+    List<ToolSettings> tools = open.flightTools().orElseThrow().settings("alice");
+    assertThat(tools.toString())
+        .contains("'grpc+tls://c1.example.com:10003'", "--url 'http://c1.example.com:21051')")
+        .doesNotContain("getpass");
+    assertThat(firstValue(tools.get(1)))
+        .isEqualTo("jdbc:arrow-flight-sql://c1.example.com:10003/?tlsRootCerts=ca.pem");
+  }
+
+  @Test
+  void flightPrefersTheBalancerAndQuotesTheUser() {
+    ClusterAddresses addresses =
+        addresses(ConnectSample.listenersWithFlight("sql", LoginMethod.values()), "flight=lb:443");
+    assertThat(addresses.flightTools().orElseThrow().settings("o'neil\\").toString())
+        .contains("'grpc+tls://lb:443'", "authenticate_basic_token('o\\'neil\\\\', getpass())");
   }
 }
