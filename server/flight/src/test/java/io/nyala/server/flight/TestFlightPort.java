@@ -66,7 +66,12 @@ public final class TestFlightPort implements AutoCloseable {
         FlightPort.start(
             options,
             new FlightLogins(
-                List.of(new FixedPassword()), tokens, Optional.empty(), identities, audit, clock),
+                List.of(new FixedPassword(), new TestRealmScheme()),
+                tokens,
+                Optional.empty(),
+                identities,
+                audit,
+                clock),
             limited -> {
               allocator = limited;
               return producers.apply(limited);

@@ -1,0 +1,143 @@
+"""Follows the lines of the manual in PyArrowClientTest, which define client, options and frame."""
+import datetime, sys
+from decimal import Decimal
+import pyarrow
+
+
+def run(sql, call=options):
+    result = client.do_get(flight.Ticket(sql), call).read_all()
+    result.validate(full=True)
+    return result
+
+
+def expect(actual, expected):
+    assert actual == expected, f'{actual!r} is not {expected!r}'
+
+
+def fails(action, *words):
+    try:
+        action()
+    except pyarrow.ArrowException as error:
+        assert all(word in repr(error) for word in words), error
+    else:
+        raise AssertionError(f'no error with {words}')
+
+
+def header(name, value):
+    return name.encode(), value.encode()
+
+
+def user_of(login_header):
+    return run('SELECT current_user()', flight.FlightCallOptions(headers=[login_header]))[0][0].as_py()
+
+
+# The manual's query, under a row filter and a mask.
+expect(list(frame.columns), ['id', 'region', 'amount', 'card'])
+expect(sorted(frame.id), [1, 2, 3])
+expect((set(frame.card), frame.amount.sum()), ({'xxxx'}, Decimal('200.50')))
+
+# The code of the page Connect.
+page = {}
+exec(os.environ['PAGE_CODE'], page)
+assert 'sales' in list(page['frame'].iloc[:, 0])
+
+# Logins and denials.
+expect(user_of(client.authenticate_basic_token('bob', 'secret')), 'bob')
+expect(user_of(client.authenticate_basic_token('x', os.environ['NYALA_TOKEN'])), 'alice')
+expect(user_of(client.authenticate_basic_token('x', os.environ['KERBEROS_1'].split()[1])), 'bob')
+for _ in range(2):
+    expect(user_of(header('authorization', os.environ['KERBEROS_2'])), 'alice')
+fails(lambda: client.authenticate_basic_token('bob', 'wrong'), 'Unauthenticated')
+fails(lambda: user_of(header('authorization', 'Bearer x')), 'Unauthenticated')
+fails(lambda: run('SELECT * FROM sales.secret'), 'Unauthorized', 'Permission denied')
+fails(lambda: run("INSERT INTO sales.secret VALUES (1)"), 'Unauthorized')
+
+# Updates.
+admin_login = client.authenticate_basic_token('admin', 'secret')
+admin = flight.FlightCallOptions(headers=[admin_login])
+run('CREATE EXTERNAL TABLE hr.python (x BIGINT)', admin)
+run('INSERT INTO hr.python VALUES (9007199254740993), (NULL)', admin)
+numbers = run('SELECT x FROM hr.python', admin).to_pandas(types_mapper=pandas.ArrowDtype).x
+expect((numbers.max(), numbers.isna().sum()), (9007199254740993, 1))
+
+# All types. The second row has only NULLs.
+run('SET hive.local.time.zone=Europe/Paris', admin)
+EXPECTED = [
+    ('null', None), ('bool', True), ('int8', -128), ('int16', 32767), ('int32', -7), ('int64', 2 ** 63 - 1),
+    ('float', 1.5), ('double', 0.1), ('decimal128(9, 2)', Decimal('-1.50')),
+    ('decimal128(38, 8)', Decimal('-123456789012345678901234567890.12345678')),
+    ('string', 'é😀'), ('string', 'ab'), ('string', 'é  '), ('binary', b'\0\xff'),
+    ('date32[day]', datetime.date(9999, 12, 31)),
+    ('timestamp[us]', datetime.datetime(9999, 12, 31, 23, 59, 59, 999999)),
+    ('timestamp[us, tz=Europe/Paris]', datetime.datetime(2024, 7, 1, 12, tzinfo=datetime.timezone.utc)),
+    ('string', '-1-2'), ('duration[us]', -datetime.timedelta(days=1, seconds=0.5)),
+    ('list<item: int32>', [1, None]), ('map<string, list<item: date32[day]>>', [('k', [datetime.date(1, 1, 1)])]),
+    ('struct<a: int64, b: string>', {'a': 1, 'b': None}),
+    ('struct<tag: int8, field0: int32, field1: string>', {'tag': 1, 'field0': None, 'field1': 'u'})]
+types = run(os.environ['ALL_TYPES'], admin)
+expect([(str(column.type), column.to_pylist()) for column in types.columns],
+       [(name, [value, None]) for name, value in EXPECTED])
+for mapper in pandas.ArrowDtype, None:
+    converted = types.to_pandas(types_mapper=mapper)
+    assert converted.iloc[1].isna().all() and not converted.iloc[0, 1:].isna().any(), converted
+    expect(converted.iloc[0, 15], EXPECTED[15][1])
+    assert converted.to_string()
+expect(run(os.environ['ALL_TYPES'] + ' LIMIT 0', admin).to_pandas().shape, (0, len(EXPECTED)))
+
+# Values that Arrow cannot hold as they are.
+fine = "SELECT TIMESTAMP '2024-01-01 00:00:00.123456789'"
+fails(lambda: run(fine, admin), 'SET nyala.flight.timestamps=nanos')
+run('SET nyala.flight.timestamps=nanos', admin)
+expect(run(fine, admin).to_pandas().iloc[0, 0], pandas.Timestamp('2024-01-01 00:00:00.123456789'))
+fails(lambda: run(os.environ['ALL_TYPES'], admin), 'SET nyala.flight.timestamps=micros')
+run('SET nyala.flight.timestamps=truncated', admin)
+expect(run(fine, admin)[0][0].as_py().microsecond, 123456)
+fails(lambda: run('SELECT map(NULL, 1)', admin), 'NULL key')
+expect(run("SELECT CAST(unhex('41E9') AS STRING)", admin)[0][0].as_py(), 'A\ufffd')
+expect(run("SELECT 1 AS a, 'x' AS a", admin).to_pylist(), [{'a': 1, 'a_1': 'x'}])
+expect(len(run("SELECT space(6000000)", admin)[0][0].as_py()), 6_000_000)
+
+
+# All types as parameters. pyarrow has no classes for Flight SQL's messages, so these functions write protobuf.
+def field(number, content):
+    size = [len(content)] if len(content) < 128 else [len(content) % 128 + 128, len(content) // 128]
+    return bytes([number * 8 + 2] + size) + content
+
+
+def message(name, content):
+    return field(1, b'type.googleapis.com/arrow.flight.protocol.sql.' + name) + field(2, field(1, content))
+
+
+def second_field(data, start):
+    """Skips the field at start, and returns the index of the next field's content."""
+    start += 2 + data[start + 1] + 1
+    while data[start] >= 128:
+        start += 1
+    return start + 1
+
+
+text = 'SELECT ' + ', '.join('?' * types.num_columns)
+request = message(b'ActionCreatePreparedStatementRequest', text.encode())
+answer = list(client.do_action(('CreatePreparedStatement', request), admin))[0].body.to_pybytes()
+at = second_field(answer, 0)
+prepared = flight.FlightDescriptor.for_command(
+    message(b'CommandPreparedStatementQuery', answer[at + 2:at + 2 + answer[at + 1]]))
+nested = pyarrow.table(
+    [pyarrow.array([[None, column[0].as_py()]], pyarrow.list_(column.type)) for column in types.columns],
+    types.column_names)
+empty = pyarrow.table(
+    [pyarrow.array([[[], None, [column[0].as_py()]]], pyarrow.list_(pyarrow.list_(column.type)))
+     if 'duration' not in str(column.type) else column[:1] for column in types.columns], types.column_names)
+for row in types.slice(0, 1), types.slice(1, 1), nested, empty:
+    writer, _ = client.do_put(prepared, row.schema, admin)
+    writer.write_table(row)
+    writer.close()
+    bound = client.do_get(client.get_flight_info(prepared, admin).endpoints[0].ticket, admin).read_all()
+    expect([column.to_pylist() for column in bound.columns], [column.to_pylist() for column in row.columns])
+
+# A cancelled query ends while the client stays connected. The test checks that before it closes the input.
+reader = client.do_get(flight.Ticket(os.environ['LARGE']), admin)
+assert 0 < reader.read_chunk().data.nbytes <= 1 << 20
+reader.cancel()
+print('cancelled', flush=True)
+sys.stdin.read()
