@@ -216,14 +216,18 @@ public final class CodePageChooser {
 
   /**
    * The detector knows Latin languages by their common words, which are mostly ASCII and thus not
-   * in the sample, and it does not know the Baltic ones.
+   * in the sample, and it knows neither the Baltic ones nor the Cyrillic of the Mac.
    */
   private boolean isPreferredByDetector(Reading best, List<Reading> rivals) {
     return rivals.isEmpty()
         || (hasEnoughForDetector()
             && !best.page.isLatin()
             && best.confidence >= MIN_CONFIDENCE
-            && rivals.stream().allMatch(rival -> 2 * rival.confidence <= best.confidence));
+            && rivals.stream()
+                .allMatch(
+                    rival ->
+                        2 * rival.confidence <= best.confidence
+                            && rival.page != CodePage.MAC_CYRILLIC));
   }
 
   private boolean hasEnoughForDetector() {

@@ -95,7 +95,7 @@ final class Spelling {
    */
   private static final Pattern ORDINARY_WESTERN =
       Pattern.compile(
-          "(?!.*(î[^cmnlt]|â([jks]|n[au]|rs)|[^aeioutAEIOU]ë|kà))" // ī, ā, ė and ą of the Baltic
+          "(?!.*(î[^cmnlt]|â([jks]|n[au]|rs|$)|[^aeioutAEIOU]ë|kà))" // ī, ā, ė and ą of the Baltic
               // languages
               + "(?:[\\p{ASCII}"
               + COMMON_SIGNS
