@@ -19,32 +19,41 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.avro.Schema;
+import org.apache.hadoop.fs.FileSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the Parquet or Avro file of an export. Times with a zone are stored as timestamps in UTC,
  * and the file records which those are. Hive reads Avro's timestamps only in milliseconds, so the
- * file has that unit until a finer time arrives, and is then written again with a finer unit.
+ * file has that unit until a finer time arrives, and is then written again with a finer unit. A
+ * Parquet file has Hive's INT96 until a distant time arrives, on which the readers of INT96
+ * disagree.
  */
 public final class ColumnarExport implements RowWriter {
-  private enum AvroUnit {
+  private enum TimeType {
     MILLIS,
     MICROS,
-    NANOS
+    NANOS,
+    INT96,
+    GREGORIAN_INT96
   }
+
+  /** Arrow reads INT96 as 64-bit nanoseconds, which overflow beyond this distance from 1970. */
+  private static final long MAX_SECONDS_OF_NANOS = Long.MAX_VALUE / 1_000_000_000 - 1;
 
   private final Path file;
   private final TransferFormat format;
   private final ConsolePrompter console;
   private final List<Column> storedColumns = new ArrayList<>();
   private final List<Column> zonedColumns = new ArrayList<>();
-  private AvroUnit unit = AvroUnit.MILLIS;
+  private boolean hasMicros;
+  private boolean hasNanos;
+  private boolean hasDistantTime;
+  private TimeType timeType;
   private ColumnarWriter writer;
 
   /** Creates an ORC, Parquet or Avro file, in a directory that is private to the export. */
@@ -62,6 +71,7 @@ public final class ColumnarExport implements RowWriter {
     this.file = file;
     this.format = format;
     this.console = console;
+    this.timeType = neededTimeType();
     for (Column column : columns) {
       Column stored = new Column(column.name(), RecordedTypes.withoutZones(column.type()), "");
       storedColumns.add(stored);
@@ -80,8 +90,16 @@ public final class ColumnarExport implements RowWriter {
             ? Map.of()
             : Map.of(RecordedTypes.KEY, RecordedTypes.encode(zonedColumns));
     if (format == TransferFormat.PARQUET) {
-      return ParquetTableWriter.createForExport(storage.fileSystem(), storage.config(), write, path)
-          .addMetadata(metadata);
+      FileSystem files = storage.fileSystem();
+      ParquetTableWriter parquet =
+          switch (timeType) {
+            case MICROS ->
+                ParquetTableWriter.createWithMicroseconds(files, storage.config(), write, path);
+            case GREGORIAN_INT96 ->
+                ParquetTableWriter.createWithGregorianInt96(files, storage.config(), write, path);
+            default -> ParquetTableWriter.create(files, storage.config(), write, path);
+          };
+      return parquet.addMetadata(metadata);
     }
     Schema schema =
         AvroTableSchema.parse(
@@ -90,41 +108,56 @@ public final class ColumnarExport implements RowWriter {
                 .replace("\"timestamp-millis\"", "\"timestamp-" + unitName() + "\""));
     metadata.forEach(schema::addProp);
     return AvroFileWriter.createForExport(
-        storage.fileSystem(), write, path, schema, unit != AvroUnit.MILLIS);
+        storage.fileSystem(), write, path, schema, timeType != TimeType.MILLIS);
   }
 
   private String unitName() {
-    return unit.name().toLowerCase(Locale.ROOT);
+    return timeType.name().toLowerCase(Locale.ROOT);
   }
 
   @Override
   public void write(@Nullable Object[] row) throws IOException {
-    AvroUnit needed = format == TransferFormat.AVRO ? finestUnit(Arrays.asList(row)) : unit;
-    if (needed.compareTo(unit) > 0) {
-      unit = needed;
+    for (Object value : row) {
+      examineTimes(value);
+    }
+    if (neededTimeType() != timeType) {
+      timeType = neededTimeType();
       rewrite();
-      console.note(
-          "The file gets the type timestamp-"
-              + unitName()
-              + " to keep all digits of its times. Hive reads that type as BIGINT");
+      if (format == TransferFormat.AVRO) {
+        console.note(
+            "The file gets the type timestamp-"
+                + unitName()
+                + " to keep all digits of its times. Hive reads that type as BIGINT");
+      } else if (timeType == TimeType.GREGORIAN_INT96) {
+        console.note(
+            "The file has nanoseconds, and times outside the years 1678 to 2261. Only INT96 holds both."
+                + " Arrow misreads such times in that type, and Hive those before 1582");
+      }
     }
     writer.write(row);
   }
 
-  private static AvroUnit finestUnit(Collection<?> values) {
-    AvroUnit finest = AvroUnit.MILLIS;
-    for (Object value : values) {
-      AvroUnit needed = AvroUnit.MILLIS;
-      if (value instanceof TimestampValue time && time.nanos() % 1_000_000 != 0) {
-        needed = time.nanos() % 1_000 == 0 ? AvroUnit.MICROS : AvroUnit.NANOS;
-      } else if (value instanceof List<?> elements) {
-        needed = finestUnit(elements);
-      } else if (value instanceof Map<?, ?> entries) {
-        needed = finestUnit(entries.values());
-      }
-      finest = needed.compareTo(finest) > 0 ? needed : finest;
+  private void examineTimes(@Nullable Object value) {
+    if (value instanceof TimestampValue time) {
+      hasMicros |= time.nanos() % 1_000_000 != 0;
+      hasNanos |= time.nanos() % 1_000 != 0;
+      hasDistantTime |= Math.abs(time.seconds()) > MAX_SECONDS_OF_NANOS;
+    } else if (value instanceof List<?> elements) {
+      elements.forEach(this::examineTimes);
+    } else if (value instanceof Map<?, ?> entries) {
+      entries.keySet().forEach(this::examineTimes);
+      entries.values().forEach(this::examineTimes);
     }
-    return finest;
+  }
+
+  private TimeType neededTimeType() {
+    if (format == TransferFormat.AVRO) {
+      return hasNanos ? TimeType.NANOS : hasMicros ? TimeType.MICROS : TimeType.MILLIS;
+    }
+    if (!hasDistantTime) {
+      return TimeType.INT96;
+    }
+    return hasNanos ? TimeType.GREGORIAN_INT96 : TimeType.MICROS;
   }
 
   private void rewrite() throws IOException {

@@ -74,6 +74,9 @@ final class ColumnProfile {
   /** The number of such values. */
   long ambiguousCount;
 
+  /** Whether such a value among the first cells ends with another digit than 0. */
+  boolean hasUnroundAmbiguousNumber;
+
   boolean hasAmbiguousPoint;
   boolean hasAmbiguousComma;
 
@@ -215,6 +218,7 @@ final class ColumnProfile {
     } else if (point.value().compareTo(comma.value()) != 0) {
       firstAmbiguousNumber = ExampleValue.keepFirst(firstAmbiguousNumber, line, cell);
       ambiguousCount += times;
+      hasUnroundAmbiguousNumber |= !hasSample() && !text.endsWith("0");
       hasAmbiguousPoint |= point.value().scale() > 0;
       hasAmbiguousComma |= comma.value().scale() > 0;
     } else {

@@ -29,8 +29,13 @@ import org.jspecify.annotations.Nullable;
  * the order of the other columns if they all agree. Otherwise the user is asked.
  */
 final class DateNotationChooser {
-  /** A spreadsheet's count of days has five digits for the years 1927 to 2173. */
-  private static final int DIGITS_OF_SPREADSHEET_DAYS = 5;
+  /**
+   * The days of a spreadsheet from 1995 to 2064. Smaller numbers may be days since 1960 or 1970, or
+   * a year and its day, such as 24031.
+   */
+  private static final int FIRST_SPREADSHEET_DAY = 35_000;
+
+  private static final int LAST_SPREADSHEET_DAY = 60_000;
 
   /** The digits of yyyyMMdd and yyyyMMddHHmmss. No recent count since 1970 has as many. */
   private static final Pattern COMPACT_DIGITS = Pattern.compile("\\d{8}|\\d{14}(\\.\\d+)?");
@@ -99,7 +104,10 @@ final class DateNotationChooser {
     }
     boolean isCompact = isCompactDate(example) || COMPACT_DIGITS.matcher(example.text()).matches();
     boolean isForOtherColumns =
-        isCompact && type.kind() == TypeKind.DATE && !column.rules.isNamed();
+        !column.rules.isNamed()
+            && (type.kind() == TypeKind.DATE
+                ? isCompact
+                : isCompactDate(example) && COMPACT_DIGITS.matcher(example.text()).matches());
     if (column.rules.epoch() != null && !isForOtherColumns) {
       return column.rules.epoch();
     }
@@ -170,7 +178,8 @@ final class DateNotationChooser {
   }
 
   private static boolean isSpreadsheetDay(BigDecimal number) {
-    return number.signum() > 0 && number.precision() - number.scale() == DIGITS_OF_SPREADSHEET_DAYS;
+    return number.doubleValue() >= FIRST_SPREADSHEET_DAY
+        && number.doubleValue() <= LAST_SPREADSHEET_DAY;
   }
 
   private static BigDecimal numberOf(ExampleValue example, DecimalMark mark) {
@@ -278,8 +287,17 @@ final class DateNotationChooser {
 
   private boolean fitsAllColumns(DateOrder order) {
     return columns.stream()
-        .allMatch(
-            column -> column.dates.dateCount == 0 || column.dates.possibleOrders().contains(order));
+        .allMatch(column -> column.dates.dateCount == 0 || fits(column.dates, order));
+  }
+
+  /**
+   * Dates such as 01.02.2024 have the day first, which an option for all columns would override.
+   */
+  private static boolean fits(DateProfile dates, DateOrder order) {
+    List<DateOrder> possible = dates.possibleOrders();
+    return dates.hasPoints && !dates.hasAmbiguousForm && possible.contains(DateOrder.DMY)
+        ? order == DateOrder.DMY
+        : possible.contains(order);
   }
 
   private static String describeOrder(DateOrder order) {

@@ -27,6 +27,10 @@ final class DateProfile {
   @Nullable ExampleValue firstWithShortYear;
   @Nullable ExampleValue firstWithZone;
   @Nullable ExampleValue firstWithoutZone;
+
+  /** Whether some date has points and the year last, such as 31.01.2024. */
+  boolean hasPoints;
+
   boolean hasTime;
   boolean hasDateWithoutTime;
 
@@ -68,6 +72,7 @@ final class DateProfile {
     } else {
       firstWithoutZone = ExampleValue.keepFirst(firstWithoutZone, line, cell);
     }
+    hasPoints |= date.form() == WrittenDate.Form.POINTS;
     hasTime |= date.time() != null;
     hasDateWithoutTime |= date.time() == null;
     hasAmbiguousForm |= date.form() == WrittenDate.Form.UNKNOWN;

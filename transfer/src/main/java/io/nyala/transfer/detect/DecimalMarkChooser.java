@@ -33,7 +33,7 @@ final class DecimalMarkChooser {
   private final Set<DecimalMark> shownMarks = EnumSet.noneOf(DecimalMark.class);
 
   /** Whether a column has 1.250 beside 980, which suggests that points group the thousands. */
-  private boolean mayGroupWithPoints;
+  private final boolean mayGroupWithPoints;
 
   /** Whether one mark for all columns could be wrong, so that a question concerns one column. */
   private boolean asksForEachColumn;
@@ -51,6 +51,14 @@ final class DecimalMarkChooser {
     this.separator = separator;
     this.options = options;
     this.console = console;
+    this.mayGroupWithPoints =
+        columns.stream()
+            .anyMatch(
+                column ->
+                    column.hasOnlyNumbers()
+                        && column.bestDecimalMarks().size() > 1
+                        && column.hasAmbiguousPoint
+                        && column.hasInteger);
     for (ColumnProfile column : columns) {
       if (column.hasOnlyNumbers()) {
         List<DecimalMark> marks = column.bestDecimalMarks();
@@ -58,7 +66,6 @@ final class DecimalMarkChooser {
           shownMarks.add(marks.get(0));
         }
         asksForEachColumn |= marks.size() == 1 && column.firstAmbiguousNumber != null;
-        mayGroupWithPoints |= marks.size() > 1 && column.hasAmbiguousPoint && column.hasInteger;
       }
     }
   }
@@ -71,7 +78,22 @@ final class DecimalMarkChooser {
     if (evidence.isStrong() || NameHints.isQuantity(column.name)) {
       return true;
     }
-    return separator == ';' ? evidence.isFair() : mark == DecimalMark.POINT;
+    if (mark == DecimalMark.POINT) {
+      return separator != ';' || evidence.isFair();
+    }
+    return separator == ';'
+        && (evidence.isFair() || evidence.hasDescendingPair() || mayGroupWithPoints);
+  }
+
+  /**
+   * Returns whether a column's name, dates or numbers may come from a country with decimal commas.
+   */
+  private static boolean hintsAtComma(ColumnProfile column) {
+    return NameHints.suggestsDecimalComma(column.name)
+        || (column.hasOnlyDates() && column.dates.hasPoints)
+        || (column.hasOnlyNumbers()
+            && !column.evidence(DecimalMark.COMMA).isEmpty()
+            && !NameHints.isCode(column.name));
   }
 
   /**
@@ -91,7 +113,7 @@ final class DecimalMarkChooser {
     }
     return shownMarks.isEmpty()
         && (columns.stream().anyMatch(other -> other.hasAmbiguousPoint && other.hasOnlyNumbers())
-            || (separator != ';' && separator != '\t' && !evidence.hasOnlyCents()));
+            || (separator != ';' && separator != '\t' && !evidence.looksMeasured()));
   }
 
   /** Returns the mark of a column. May ask the user. */
@@ -104,14 +126,14 @@ final class DecimalMarkChooser {
     if (column.rules.decimalMark() != null) {
       return column.rules.decimalMark();
     }
-    if (possible.size() == 1 || options.guessesNothing) {
+    if (possible.size() == 1 || (options.guessesNothing && !column.hasAmbiguousComma)) {
       return possible.get(0);
     }
-    if (shownMarks.size() == 1) {
+    if (shownMarks.size() == 1 && !options.guessesNothing) {
       DecimalMark mark = shownMarks.iterator().next();
       return chooseWithNote(column, mark, "other columns have a decimal " + optionValue(mark));
     }
-    String reason = shownMarks.isEmpty() ? reasonForPoint(column) : null;
+    String reason = shownMarks.isEmpty() && !options.guessesNothing ? reasonForPoint(column) : null;
     if (reason != null) {
       return chooseWithNote(column, DecimalMark.POINT, reason);
     }
@@ -140,7 +162,9 @@ final class DecimalMarkChooser {
   /** Returns why a column has a decimal point although no value shows it; null if in doubt. */
   private @Nullable String reasonForPoint(ColumnProfile column) {
     String currency = column.numbersWithPoint.currency();
-    if (separator == ';' || mayGroupWithPoints) {
+    if (separator == ';'
+        || mayGroupWithPoints
+        || columns.stream().anyMatch(DecimalMarkChooser::hintsAtComma)) {
       return null;
     }
     if (!column.hasAmbiguousPoint) {
@@ -154,6 +178,8 @@ final class DecimalMarkChooser {
     if (column.hasAmbiguousComma
         || !currency.isEmpty()
         || NameHints.isCount(column.name)
+        || (!column.hasUnroundAmbiguousNumber
+            && columns.stream().noneMatch(other -> other.hasMarkedText))
         || columns.size() == 1) {
       return null;
     }

@@ -21,6 +21,7 @@ final class MarkEvidence {
   private boolean hasZeroPart;
   private boolean hasDescendingPair;
   private boolean hasOtherThanCents;
+  private boolean hasTensWithTenths;
 
   /** Adds a value that is a number with this mark only. */
   void add(String text) {
@@ -37,6 +38,7 @@ final class MarkEvidence {
     pairCount = Math.min(MANY_PAIRS, pairCount + 1);
     hasZeroPart |= left == 0 || right == 0;
     hasDescendingPair |= left >= right;
+    hasTensWithTenths |= left >= 10 && right < 10;
     hasOtherThanCents |= pair.group(2).length() != 2;
   }
 
@@ -54,7 +56,17 @@ final class MarkEvidence {
     return isStrong() || hasZeroPart || hasOnlyCents();
   }
 
-  boolean hasOnlyCents() {
+  /** Returns whether a value such as 12,5 is no list in ascending order. */
+  boolean hasDescendingPair() {
+    return hasDescendingPair;
+  }
+
+  /** Returns whether the values are like 12,5 or 3,99, which few lists are. */
+  boolean looksMeasured() {
+    return hasTensWithTenths || hasOnlyCents();
+  }
+
+  private boolean hasOnlyCents() {
     return pairCount > 0 && !hasOtherThanCents;
   }
 }

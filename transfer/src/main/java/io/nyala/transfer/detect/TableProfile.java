@@ -377,13 +377,8 @@ public final class TableProfile {
               + " is not in the plain notation that --no-guess requires. Describe the notation"
               + " with --decimal, --date-pattern or --null, or leave --no-guess out");
     }
-    if (column.rules.isNamed() && !isTemporal) {
-      throw console.error(
-          "Column "
-              + name
-              + " has the type "
-              + type.hiveName()
-              + ", but --date-pattern and --epoch need a date or a timestamp");
+    if (column.rules.isNamed()) {
+      requireTemporal(name, type, console);
     }
     if (column.firstDeclaredNull != null && type.isCharacter() && column.valueCount > 0) {
       console.note(
@@ -409,6 +404,18 @@ public final class TableProfile {
     return isTemporal
         ? dateChooser.choose(column, type, isTypeGiven, markChooser.choose(column))
         : Notation.STANDARD;
+  }
+
+  /** Checks the type of a column that {@code --date-pattern} or {@code --epoch} names. */
+  public static void requireTemporal(String name, DataType type, ConsolePrompter console) {
+    if (!isTemporal(type)) {
+      throw console.error(
+          "Column "
+              + name
+              + " has the type "
+              + type.hiveName()
+              + ", but --date-pattern and --epoch need a date or a timestamp");
+    }
   }
 
   /** Returns whether a type holds dates or times. */

@@ -38,6 +38,7 @@ final class FileWithSchema implements IncomingFile {
   private final List<DataType> types;
   private final List<ColumnRules> rules;
   private final int centuryWindowStart;
+  private final Set<String> nullTextsOfAllColumns;
   private long rowNumber;
 
   FileWithSchema(ColumnarFile file, ReadOptions options, ConsolePrompter console) {
@@ -47,6 +48,7 @@ final class FileWithSchema implements IncomingFile {
     this.types =
         file.columns().stream().map(column -> ColumnNames.normalizeFields(column.type())).toList();
     this.rules = names.stream().map(name -> ColumnNames.rulesFor(name, options)).toList();
+    this.nullTextsOfAllColumns = options.nullTexts;
     this.centuryWindowStart =
         Objects.requireNonNullElse(options.centuryWindowStart, WrittenDate.UNKNOWN_CENTURY);
   }
@@ -84,6 +86,7 @@ final class FileWithSchema implements IncomingFile {
 
   @Override
   public void read(List<ColumnMapping> mappings, RowBatcher target) throws IOException {
+    checkOptions(mappings);
     rowNumber = 0;
     file.read(
         values -> {
@@ -108,6 +111,25 @@ final class FileWithSchema implements IncomingFile {
         });
   }
 
+  /** Tells the user about options that would have no effect. */
+  private void checkOptions(List<ColumnMapping> mappings) {
+    if (!nullTextsOfAllColumns.isEmpty()) {
+      console.note(
+          "--null does not apply to Parquet, ORC and Avro files. Use --null-in <column>=<text>");
+    }
+    boolean hasTime =
+        mappings.stream().anyMatch(mapping -> TableProfile.isTemporal(mapping.type()));
+    for (ColumnMapping mapping : mappings) {
+      ColumnRules own = rules.get(mapping.source());
+      if (own.isNamed()) {
+        TableProfile.requireTemporal(names.get(mapping.source()), mapping.type(), console);
+      } else if (!hasTime && !own.datePatterns().isEmpty()) {
+        throw console.error(
+            "The file declares the types of its columns, and has no dates. Name the column, as in --date-pattern <column>=<pattern>");
+      }
+    }
+  }
+
   /**
    * Converts a value to another type. Some programs write their strings as bytes. Conversions
    * between text and bytes therefore use UTF-8, as CAST does.
@@ -117,9 +139,15 @@ final class FileWithSchema implements IncomingFile {
       return new ByteString(text.getBytes(StandardCharsets.UTF_8));
     }
     Cell cell = ValueText.toCell(type, value);
+    ColumnRules own = rules.get(mapping.source());
     try {
       if (TableProfile.isTemporal(mapping.type()) && (type.isCharacter() || type.isNumeric())) {
-        return CellConverter.convert(cell, mapping.type(), dateNotation(mapping.source(), type));
+        requireKnownOrder(cell, own);
+        return CellConverter.convert(cell, mapping.type(), dateNotation(own, type));
+      }
+      if (type.isCharacter() && mapping.type().isNumeric() && own.decimalMark() != null) {
+        return CellConverter.convert(
+            cell, mapping.type(), Notation.ofNumbers(own.decimalMark(), ""));
       }
       return CellConverter.convertInStandardNotation(
           value instanceof ByteString bytes ? Cell.ofText(decode(bytes)) : cell, mapping.type());
@@ -128,14 +156,25 @@ final class FileWithSchema implements IncomingFile {
     }
   }
 
-  private Notation dateNotation(int column, DataType type) {
-    ColumnRules own = rules.get(column);
+  /** Refuses a date such as 01/02/24 if the options give its century, but not its order. */
+  private void requireKnownOrder(Cell cell, ColumnRules own) {
+    if (centuryWindowStart != WrittenDate.UNKNOWN_CENTURY
+        && own.dateOrder() == null
+        && own.datePatterns().isEmpty()) {
+      WrittenDate date = WrittenDate.parse(cell.strippedText());
+      if (date != null && date.dependsOnOrder()) {
+        throw new IllegalArgumentException("needs --date-order");
+      }
+    }
+  }
+
+  private Notation dateNotation(ColumnRules own, DataType type) {
     return new Notation(
         DecimalMark.POINT,
         "",
         Objects.requireNonNullElse(own.dateOrder(), DateOrder.YMD),
         centuryWindowStart,
-        own.isNamed() || type.isCharacter() ? own.datePatterns() : List.of(),
+        own.isNamed() || type.isCharacter() || own.epoch() == null ? own.datePatterns() : List.of(),
         own.epoch());
   }
 

@@ -83,7 +83,14 @@ public final class DatePattern {
 
   private static String toRegex(List<String> tokens) {
     StringBuilder regex = new StringBuilder();
+    int fieldsOfOpenWidth = 0;
     for (int i = 0; i < tokens.size(); i++) {
+      if (!NUMERIC_FIELD.matcher(tokens.get(i)).matches()) {
+        fieldsOfOpenWidth = 0;
+      } else if (tokens.get(i).matches("[MLdHhms]") && ++fieldsOfOpenWidth > 1) {
+        throw new IllegalArgumentException(
+            "the pattern does not show where its numbers end, as 111 may be 1 and 11, or 11 and 1. Double the letters of the fields that always have two digits");
+      }
       String before = i > 0 ? tokens.get(i - 1) : "";
       String after = i + 1 < tokens.size() ? tokens.get(i + 1) : "";
       regex.append(

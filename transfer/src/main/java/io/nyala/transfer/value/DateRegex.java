@@ -169,7 +169,13 @@ final class DateRegex {
       case "CEST", "EET" -> ZoneOffset.ofHours(2);
       case "EEST" -> ZoneOffset.ofHours(3);
       case "JST", "KST" -> ZoneOffset.ofHours(9);
-      default -> ZoneId.of(zone);
+      default -> {
+        // Java also takes some codes of countries, such as GB and NZ, for zones.
+        if (zone.chars().allMatch(Character::isLetter)) {
+          throw new DateTimeException("Unknown abbreviation of a zone: " + zone);
+        }
+        yield ZoneId.of(zone);
+      }
     };
   }
 }

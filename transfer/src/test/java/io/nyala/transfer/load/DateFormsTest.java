@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.apache.parquet.hadoop.ParquetFileReader;
+import org.apache.parquet.io.LocalInputFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +82,7 @@ class DateFormsTest {
           20240131T105045Z;                      2024-01-31 10:50:45Z
           Thu, 31 Jan 2024 10:50:45 GMT;         Thu, 31 Jan 2024 10:50:45 GMT
           2024-01-31 10:50:45 CST;               2024-01-31 10:50:45 CST
+          2024-01-31 10:50 NZ;                   2024-01-31 10:50 NZ
           2024-01-31-05:00;                      2024-01-31-05:00
           2024-01-31 10.50;                      2024-01-31 10.50
           2024-01-31 10:00-11:00;                2024-01-31 10:00-11:00
@@ -153,6 +156,7 @@ class DateFormsTest {
           45322;       --type d=date;                               2024-01-31
           45322.5;     --type d=timestamp;                          2024-01-31 12:00:00
           -1;          --type d=timestamp --epoch millis;           1969-12-31 23:59:59.999
+          20240131120000; --type d=timestamp --epoch millis;        2024-01-31 12:00:00
           1/2/2024;    --date-pattern dd/MM/yyyy;                   2024-02-01
           01022024;    --date-pattern ddMMyyyy;                     2024-02-01
           310149;      --date-pattern d=ddMMyy --first-year 1900;   1949-01-31
@@ -171,6 +175,8 @@ class DateFormsTest {
           31012024;     --type d=date;                  --date-pattern
           240131;       --type d=date;                  without a unit
           2024;         --type d=date;                  without a unit
+          19753;        --type d=date;                  without a unit
+          1112024;      --date-pattern d=dMyyyy;        where its numbers end
           31/02/2024;   --date-pattern d=dd/MM/yyyy;    with the pattern dd/MM/yyyy
           31/02/2024;   --date-pattern dd/MM/yyyy;      '31/02/2024' in line 2
           2024-01-31;   --date-pattern d=dd/MM/yyyy;    with the pattern dd/MM/yyyy
@@ -214,6 +220,8 @@ class DateFormsTest {
     assertThatThrownBy(() -> ImportResult.of(file)).hasMessageContaining("--date-order c=mdy");
     assertThat(ImportResult.of(file, "--date-order", "c=mdy").rows())
         .containsExactly("2024-01-31|2024-01-31|2024-01-02");
+    Files.writeString(file, "a,b\n01.02.2024,01/02/2024\n");
+    assertThatThrownBy(() -> ImportResult.of(file)).hasMessageContaining("--date-order b=mdy");
   }
 
   @Test
@@ -229,6 +237,62 @@ class DateFormsTest {
     String options = "--epoch t=millis --date-pattern d=dd/MM/yyyy --null-in n=-1";
     assertThat(ImportResult.of(file, options.split(" ")).rows())
         .containsExactly("2024-01-31 10:50:45.123|2024-02-01|<null>");
+  }
+
+  private Path parquet(List<Column> columns, Object[]... rows) throws IOException {
+    Path file = directory.resolve("b.parquet");
+    try (RowWriter writer =
+        ColumnarExport.create(
+            file, TransferFormat.PARQUET, columns, ImportResult.silentConsole())) {
+      for (Object[] row : rows) {
+        writer.write(row);
+      }
+      writer.finish();
+    }
+    return file;
+  }
+
+  @Test
+  void filesWithASchemaIgnoreNoOption() throws IOException {
+    Path file =
+        parquet(
+            ImportResult.table("v string", "d string", "n int"),
+            new Object[] {"1.250", "01/02/24", 20240102L});
+    String options =
+        "--type v=double --decimal comma --type n=date --date-pattern yyyyddMM --null x";
+    ImportResult result = ImportResult.of(file, options.split(" "));
+    assertThat(result.rows()).containsExactly("1250.0|01/02/24|2024-02-01");
+    assertThat(result.output()).contains("--null does not apply");
+    assertThatThrownBy(() -> ImportResult.of(file, "--type", "d=date", "--first-year", "2000"))
+        .hasMessageContaining("needs --date-order");
+    assertThatThrownBy(() -> ImportResult.of(file, "--date-pattern", "dd/MM/yy"))
+        .hasMessageContaining("Name the column");
+    assertThatThrownBy(() -> ImportResult.of(file, "--epoch", "n=seconds", "--type", "n=bigint"))
+        .hasMessageContaining("need a date or a timestamp");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2024-01-31T01:02:03.123456789, int96 t, false",
+    "1500-03-01T01:02:03.123456, 'int64 t (TIMESTAMP(MICROS,false))', false",
+    "9999-12-31T01:02:03, 'int64 t (TIMESTAMP(MICROS,false))', false",
+    "1500-03-01T01:02:03.123456789, int96 t, true"
+  })
+  void exportedParquetHasAStandardTypeIfOneHoldsItsTimes(
+      LocalDateTime time, String type, boolean hasOwnKey) throws IOException {
+    Path file =
+        parquet(
+            ImportResult.table("t timestamp"),
+            new Object[] {CellConverter.toTimestamp(LocalDate.EPOCH.atStartOfDay())},
+            new Object[] {CellConverter.toTimestamp(time)});
+    try (ParquetFileReader reader = ParquetFileReader.open(new LocalInputFile(file))) {
+      assertThat(reader.getFileMetaData().getSchema().toString()).contains(type);
+      assertThat(
+              reader.getFileMetaData().getKeyValueMetaData().containsKey("nyala.int96.proleptic"))
+          .isEqualTo(hasOwnKey);
+    }
+    assertThat(ImportResult.of(file).rows())
+        .containsExactly("1970-01-01 00:00:00", ValueText.of(time));
   }
 
   @ParameterizedTest

@@ -38,13 +38,19 @@ class NumberMeaningTest {
       quoteCharacter = '`',
       textBlock =
           """
-          k,c,w~a,"1,3",1.250~b,"2,4",2.125  ! a|1,3|1.250~b|2,4|2.125
+          k,tags,w~a,"1,3",1.250~b,"2,4",2.125 ! a|1,3|1.250~b|2,4|2.125
           k,c,w~a,"3,1",1.5~b,"0,1",2.5      ! a|3,1|1.5~b|0,1|2.5
           k;c;w~a;1,3;1.05~b;2;2.5           ! a|1,3|1.05~b|2|2.50
           k,w~a,1.250~b,2.125                ! a|1.250~b|2.125
           k,preis~a,"1,3"~b,"2,4"            ! a|1.3~b|2.4
           k,v~a,"12,50"~b,"3,99"             ! a|12.50~b|3.99
           k;v~a;1,3~b;2,4                    ! a|1.3~b|2.4
+          k;v;n~a;12,5;1.250~b;2,4;2.125     ! a|12.5|1250~b|2.4|2125
+          k;v;n~a;2,5;1.250~b;2,4;980        ! a|2.5|1250~b|2.4|980
+          k,v~a,"12,5"~b,"7,25"              ! a|12.50~b|7.25
+          k,menge~a,"2,5"~b,3                ! a|2.5~b|3.0
+          k,risk_aversion~a,1.5~b,2.25       ! a|1.50~b|2.25
+          k,price_list~a,1.5~b,2.25          ! a|1.50~b|2.25
           k,v,n~a,"-1,3",1.250               ! a|-1.3|1250
           k,v~a,"$1,250"~b,"$2,000"          ! a|1250~b|2000
           k,ids~a,"101,102"~b,103            ! a|101,102~b|103
@@ -70,6 +76,11 @@ class NumberMeaningTest {
           k;c;w~a;1,3;1.250~b;2,4;2.125     ! --decimal comma   ! a|1.3|1250~b|2.4|2125
           k;v;w~a;1.2;1,250~b;2.1;2,125     ! --decimal comma   ! a|1.2|1.250~b|2.1|2.125
           k,v~a,1.250~b,980                 ! --decimal comma   ! a|1250~b|980
+          k,c,w~a,"1,3",1.250~b,"2,4",2.125 ! --decimal point   ! a|1,3|1.250~b|2,4|2.125
+          k,c,w~a,"1,3",1.250~b,"2,4",2.125 ! --decimal comma   ! a|1.3|1250~b|2.4|2125
+          k,umsatz~a,1.251~b,2.125          ! --decimal comma   ! a|1251~b|2125
+          k,v~a,1.250~b,35.000              ! --decimal comma   ! a|1250~b|35000
+          k,v~31.01.2024,1.251              ! --decimal comma   ! 2024-01-31|1251
           k,population~a,1.250~b,2.980      ! --decimal comma   ! a|1250~b|2980
           a;b;c~1.250;1,250;1.250~0.5;0,5;2 ! --decimal c=comma ! 1.250|1.250|1250~0.500|0.500|2
           """)
@@ -113,6 +124,8 @@ class NumberMeaningTest {
                 ImportResult.of(
                     List.of(file("v~\"1,234\"")), ImportResult.table("v int"), null, "--no-guess"))
         .hasMessageContaining("'1,234' in line 2 is not in the plain notation");
+    assertThatThrownBy(() -> rows("k,v~a,\"1,234\"", "--no-guess", "--type", "v=double"))
+        .hasMessageContaining("is ambiguous");
   }
 
   @Test

@@ -91,6 +91,31 @@ public final class ParquetSchemas {
     return message.named("hive_schema");
   }
 
+  /** Returns the schema with 64-bit microseconds in place of each INT96 timestamp. */
+  static MessageType withMicroseconds(MessageType schema) {
+    return new MessageType(schema.getName(), withMicroseconds(schema.getFields()));
+  }
+
+  private static List<Type> withMicroseconds(List<Type> fields) {
+    return fields.stream()
+        .<Type>map(
+            field -> {
+              if (!field.isPrimitive()) {
+                return field
+                    .asGroupType()
+                    .withNewFields(withMicroseconds(field.asGroupType().getFields()));
+              }
+              return field.asPrimitiveType().getPrimitiveTypeName() != PrimitiveTypeName.INT96
+                  ? field
+                  : Types.primitive(PrimitiveTypeName.INT64, field.getRepetition())
+                      .as(
+                          LogicalTypeAnnotation.timestampType(
+                              false, LogicalTypeAnnotation.TimeUnit.MICROS))
+                      .named(field.getName());
+            })
+        .toList();
+  }
+
   /** Returns the schema of a column, or null if the column's type cannot be written to Parquet. */
   static @Nullable Type fieldSchema(String name, DataType type) {
     if (type.isNested()) {

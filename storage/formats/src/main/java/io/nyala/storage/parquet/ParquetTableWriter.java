@@ -96,6 +96,10 @@ public final class ParquetTableWriter implements FileWriter {
    */
   public static ParquetTableWriter create(
       FileSystem fileSystem, StorageConfig config, WriteSpec write, Path path) throws IOException {
+    return create(fileSystem, ParquetWriteSettings.of(config, write), write, path, schemaOf(write));
+  }
+
+  private static MessageType schemaOf(WriteSpec write) {
     for (Column column : write.columns()) {
       if (ParquetSchemas.fieldSchema(column.name(), column.type()) == null) {
         throw new NyalaException(
@@ -109,19 +113,21 @@ public final class ParquetTableWriter implements FileWriter {
                 + ", which cannot be written to a Parquet file");
       }
     }
-    return create(
-        fileSystem,
-        ParquetWriteSettings.of(config, write),
-        write,
-        path,
-        ParquetSchemas.tableSchema(write.columns()));
+    return ParquetSchemas.tableSchema(write.columns());
+  }
+
+  /** Creates a file outside of any table, whose timestamps are 64-bit microseconds. */
+  public static ParquetTableWriter createWithMicroseconds(
+      FileSystem fileSystem, StorageConfig config, WriteSpec write, Path path) throws IOException {
+    MessageType schema = ParquetSchemas.withMicroseconds(schemaOf(write));
+    return create(fileSystem, ParquetWriteSettings.of(config, write), write, path, schema);
   }
 
   /**
-   * Creates a file outside of any table. Its timestamps before 1582 are Gregorian, as Arrow,
-   * DuckDB, Impala and Spark read them.
+   * Creates a file outside of any table. Its INT96 timestamps before 1582 are Gregorian, as DuckDB,
+   * Impala and Spark read them.
    */
-  public static ParquetTableWriter createForExport(
+  public static ParquetTableWriter createWithGregorianInt96(
       FileSystem fileSystem, StorageConfig config, WriteSpec write, Path path) throws IOException {
     ParquetTableWriter writer = create(fileSystem, config, write, path);
     writer.metadata.put(WriterTimeRules.GREGORIAN_INT96_KEY, "true");

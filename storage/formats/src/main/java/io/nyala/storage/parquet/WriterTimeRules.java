@@ -46,7 +46,10 @@ record WriterTimeRules(
   static final String WRITER_PROLEPTIC_KEY = "writer.date.proleptic";
   static final String WRITER_LEGACY_ZONE_CONVERSION_KEY = "writer.zone.conversion.legacy";
 
-  /** Marks an exported file, whose INT96 timestamps are Gregorian. Hive has no such key. */
+  /**
+   * Marks an exported file whose INT96 timestamps are Gregorian. Only a file with both nanoseconds
+   * and distant years has it, because no standard type holds these, and Hive has no such key.
+   */
   static final String GREGORIAN_INT96_KEY = "nyala.int96.proleptic";
 
   WriterTimeRules(
