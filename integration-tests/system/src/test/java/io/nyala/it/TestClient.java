@@ -24,6 +24,10 @@ public final class TestClient implements AutoCloseable {
     return new TestClient(TestSandbox.connect(user));
   }
 
+  public static TestClient of(String user, ClientProtocol protocol) throws SQLException {
+    return new TestClient(protocol.connect(user));
+  }
+
   public Connection connection() {
     return connection;
   }
@@ -37,7 +41,7 @@ public final class TestClient implements AutoCloseable {
   public List<String> rows(String sql) throws SQLException {
     List<String> lines = new ArrayList<>();
     try (Statement statement = connection.createStatement()) {
-      QueryLog messages = statement.unwrap(QueryLog.class);
+
       if (statement.execute(sql)) {
         try (ResultSet rows = statement.getResultSet()) {
           while (rows.next()) {
@@ -45,8 +49,11 @@ public final class TestClient implements AutoCloseable {
           }
         }
       }
-      log = messages.getQueryLog();
-      queryId = messages.getQueryId();
+      if (statement.isWrapperFor(QueryLog.class)) {
+        QueryLog messages = statement.unwrap(QueryLog.class);
+        log = messages.getQueryLog();
+        queryId = messages.getQueryId();
+      }
     }
     return lines;
   }
@@ -79,7 +86,7 @@ public final class TestClient implements AutoCloseable {
     return failure;
   }
 
-  /** What the server told about the last statement that succeeded. */
+  /** What the server told about the last statement that succeeded. Flight SQL has no log. */
   public List<String> log() {
     return log;
   }

@@ -1,23 +1,48 @@
 package io.nyala.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.nyala.it.ClientProtocol;
+import io.nyala.it.TestClient;
 import io.nyala.it.TestSandbox;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What the sample policies allow, deny, filter and mask, as a client sees it. */
 @ExtendWith(TestSandbox.class)
+@ParameterizedClass
+@EnumSource(ClientProtocol.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AccessTest {
+  private final Map<String, TestClient> clients = new HashMap<>();
+  @Parameter private ClientProtocol protocol;
+
+  private TestClient client(String user) throws SQLException {
+    if (!clients.containsKey(user)) {
+      clients.put(user, TestClient.of(user, protocol));
+    }
+    return clients.get(user);
+  }
+
+  @AfterParameterizedClassInvocation
+  void disconnect() throws SQLException {
+    for (TestClient client : clients.values()) {
+      client.close();
+    }
+    clients.clear();
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -104,15 +129,11 @@ class AccessTest {
         "audrey | alter table travel.flights drop partition (month=1)"
       })
   void denies(String user, String sql) throws SQLException {
-    try (Connection connection = TestSandbox.connect(user);
-        Statement statement = connection.createStatement()) {
-      SQLException denied = catchThrowableOfType(SQLException.class, () -> statement.execute(sql));
-      assertThat((Throwable) denied).as("%s may not: %s", user, sql).isNotNull();
-      assertThat(denied.getMessage())
-          .contains("HiveAccessControlException Permission denied: user [" + user + "]");
-      assertThat(denied.getSQLState()).isEqualTo("42000");
-      assertThat(denied.getErrorCode()).isEqualTo(40000);
-    }
+    SQLException denied = client(user).failure(sql);
+    assertThat(denied.getMessage())
+        .contains("HiveAccessControlException Permission denied: user [" + user + "]");
+    assertThat(denied.getSQLState()).isEqualTo("42000");
+    assertThat(denied.getErrorCode()).isEqualTo(40000);
   }
 
   @Test
@@ -157,26 +178,15 @@ class AccessTest {
     assertThat(column("alice", "describe travel.flights")).doesNotContain("origin");
   }
 
-  private static String denial(String sql) throws SQLException {
-    try (Connection connection = TestSandbox.connect("alice");
-        Statement statement = connection.createStatement()) {
-      return catchThrowableOfType(SQLException.class, () -> statement.execute(sql)).getMessage();
-    }
+  private String denial(String sql) throws SQLException {
+    return client("alice").failure(sql).getMessage();
   }
 
-  private static long number(String user, String sql) throws SQLException {
-    return Long.parseLong(column(user, sql).get(0));
+  private long number(String user, String sql) throws SQLException {
+    return client(user).number(sql);
   }
 
-  private static List<String> column(String user, String sql) throws SQLException {
-    try (Connection connection = TestSandbox.connect(user);
-        Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(sql)) {
-      List<String> values = new ArrayList<>();
-      while (rows.next()) {
-        values.add(rows.getString(1));
-      }
-      return values;
-    }
+  private List<String> column(String user, String sql) throws SQLException {
+    return client(user).rows(sql).stream().map(row -> row.split("\\|", -1)[0]).toList();
   }
 }

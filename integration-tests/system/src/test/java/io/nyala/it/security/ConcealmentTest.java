@@ -2,6 +2,7 @@ package io.nyala.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.it.ClientProtocol;
 import io.nyala.it.TestClient;
 import io.nyala.it.TestSandbox;
 import java.sql.DatabaseMetaData;
@@ -9,29 +10,35 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whoever may not see a table cannot find out whether it exists, whatever is asked. */
 @ExtendWith(TestSandbox.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ParameterizedClass
+@EnumSource(ClientProtocol.class)
 class ConcealmentTest {
   private static final String HIDDEN = "airports";
   private static final String MISSING = "aircraft";
 
+  @Parameter private ClientProtocol protocol;
   private TestClient alice;
 
-  @BeforeAll
+  @BeforeParameterizedClassInvocation
   void connect() throws SQLException {
-    alice = TestClient.of("alice");
+    alice = TestClient.of("alice", protocol);
   }
 
-  @AfterAll
+  @AfterParameterizedClassInvocation
   void disconnect() throws SQLException {
     alice.close();
   }

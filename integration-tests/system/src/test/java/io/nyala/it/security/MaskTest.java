@@ -2,6 +2,7 @@ package io.nyala.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.it.ClientProtocol;
 import io.nyala.it.TestClient;
 import io.nyala.it.TestSandbox;
 import io.nyala.sandbox.control.data.SandboxPolicies;
@@ -14,10 +15,17 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each type of mask that Ranger knows, seen from every side that a query can look from. */
 @ExtendWith(TestSandbox.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ParameterizedClass
+@EnumSource(ClientProtocol.class)
 class MaskTest {
   private static final String CODE = "Ab-12345-Cd";
 
@@ -28,6 +36,7 @@ class MaskTest {
   /** Column to mask. */
   private static final Map<String, String> MASKS = masks();
 
+  @Parameter private ClientProtocol protocol;
   private SandboxPolicies policies;
   private TestClient admin;
   private TestClient alice;
@@ -49,7 +58,7 @@ class MaskTest {
   void createTableAndPolicies() throws IOException, InterruptedException, SQLException {
     policies = new SandboxPolicies(TestSandbox.get());
     admin = TestClient.of("admin");
-    alice = TestClient.of("alice");
+
     admin.execute("create database if not exists mask_test");
     admin.execute("drop table if exists mask_test.people");
     StringBuilder columns = new StringBuilder("id int");
@@ -75,7 +84,17 @@ class MaskTest {
     }
     policies.apply(PolicyText.allowSelect("test mask: people", "mask_test", "people", "alice"));
     policies.apply(PolicyText.allowSelect("test mask: view", "mask_test", "seen", "alice"));
+  }
+
+  @BeforeParameterizedClassInvocation
+  void connect() throws SQLException {
+    alice = TestClient.of("alice", protocol);
     PolicyLab.await(this::mayReadView); // the last of the policies is the one that is waited for
+  }
+
+  @AfterParameterizedClassInvocation
+  void disconnect() throws SQLException {
+    alice.close();
   }
 
   private boolean mayReadView() {
@@ -95,7 +114,6 @@ class MaskTest {
     policies.delete("test mask: people");
     policies.delete("test mask: view");
     admin.execute("drop database if exists mask_test cascade");
-    alice.close();
     admin.close();
   }
 

@@ -3,11 +3,16 @@ package io.nyala.it.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.it.ClientProtocol;
 import io.nyala.it.TestSandbox;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -25,15 +30,26 @@ class PolicyEquivalenceTest {
 
   private static Connection alice;
 
+  /**
+   * Alice's connection over each protocol. Refusals and revocations are tested over all of them.
+   */
+  private static final Map<ClientProtocol, Connection> CONNECTIONS =
+      new EnumMap<>(ClientProtocol.class);
+
   @BeforeAll
   static void connect() throws Exception {
     PolicyLab.create();
-    alice = TestSandbox.connect("alice");
+    for (ClientProtocol protocol : ClientProtocol.values()) {
+      CONNECTIONS.put(protocol, protocol.connect("alice"));
+    }
+    alice = CONNECTIONS.get(ClientProtocol.THRIFT);
   }
 
   @AfterAll
   static void disconnect() throws Exception {
-    alice.close();
+    for (Connection connection : CONNECTIONS.values()) {
+      connection.close();
+    }
     PolicyLab.drop();
   }
 
@@ -174,10 +190,12 @@ class PolicyEquivalenceTest {
         "refresh table lab.secrets"
       })
   void refuses(String sql) {
-    assertThat(PolicyLab.outcome(alice, sql))
-        .as(sql)
-        .contains("HiveAccessControlException Permission denied: user [alice]")
-        .doesNotContain("xyzzy");
+    CONNECTIONS.forEach(
+        (protocol, connection) ->
+            assertThat(PolicyLab.outcome(connection, sql))
+                .as("%s over %s", sql, protocol)
+                .contains("HiveAccessControlException Permission denied: user [alice]")
+                .doesNotContain("xyzzy"));
   }
 
   @Test
@@ -227,9 +245,14 @@ class PolicyEquivalenceTest {
         "describe function extended reflect; select 1"
       })
   void isRefusedOrDoesNothing(String sql) {
-    String outcome = PolicyLab.outcome(alice, sql);
-    assertThat(outcome).as(sql).doesNotStartWith("[").isNotEqualTo("done");
-    assertThat(outcome).as(sql).doesNotContain("internal error").doesNotContain("java.");
+    CONNECTIONS.forEach(
+        (protocol, connection) ->
+            assertThat(PolicyLab.outcome(connection, sql))
+                .as("%s over %s", sql, protocol)
+                .doesNotStartWith("[")
+                .isNotEqualTo("done")
+                .doesNotContain("internal error")
+                .doesNotContain("java."));
   }
 
   /** Of a table: a sample of a view is refused. */
@@ -319,23 +342,10 @@ class PolicyEquivalenceTest {
     PolicyLab.policies().apply(PolicyLab.access("lab reads big", "lab", "big"));
     PolicyLab.await(
         () -> !PolicyLab.outcome(alice, "select max(id) from lab.big").contains(DENIED));
-    try (Statement statement = alice.createStatement()) {
-      statement.setFetchSize(50);
-      try (ResultSet rows = statement.executeQuery("select id from lab.big")) {
-        assertThat(rows.next()).isTrue();
-        PolicyLab.policies().delete("lab reads big");
-        PolicyLab.await(
-            () -> PolicyLab.outcome(alice, "select max(id) from lab.big").contains(DENIED));
-        assertThatThrownBy(
-                () -> {
-                  while (rows.next()) {
-                    // reads on until it is refused
-                  }
-                })
-            .isInstanceOf(SQLException.class)
-            .hasMessageContaining(DENIED);
-      }
-    }
+    List<ResultSet> results = beginFetches("lab.big");
+    PolicyLab.policies().delete("lab reads big");
+    PolicyLab.await(() -> PolicyLab.outcome(alice, "select max(id) from lab.big").contains(DENIED));
+    assertFetchesFail(results, DENIED);
   }
 
   @Test
@@ -344,22 +354,40 @@ class PolicyEquivalenceTest {
     PolicyLab.policies().apply(PolicyLab.access("lab reads wide", "lab", "wide"));
     PolicyLab.await(
         () -> !PolicyLab.outcome(alice, "select max(id) from lab.wide").contains(DENIED));
-    try (Statement statement = alice.createStatement()) {
+    List<ResultSet> results = beginFetches("lab.wide");
+    PolicyLab.policies().apply(PolicyLab.mask("lab mask wide", "wide", "id", "MASK_NULL"));
+    PolicyLab.await(
+        () -> PolicyLab.outcome(alice, "select max(id) from lab.wide").equals("[null]"));
+    assertFetchesFail(results, "column masks of lab.wide have changed");
+  }
+
+  /**
+   * Reads one row over each protocol. The rows are too wide for the buffers of Flight's streams.
+   */
+  private static List<ResultSet> beginFetches(String table) throws SQLException {
+    List<ResultSet> results = new ArrayList<>();
+    for (Connection connection : CONNECTIONS.values()) {
+      Statement statement = connection.createStatement();
       statement.setFetchSize(50);
-      try (ResultSet rows = statement.executeQuery("select id from lab.wide")) {
-        assertThat(rows.next()).isTrue();
-        PolicyLab.policies().apply(PolicyLab.mask("lab mask wide", "wide", "id", "MASK_NULL"));
-        PolicyLab.await(
-            () -> PolicyLab.outcome(alice, "select max(id) from lab.wide").equals("[null]"));
-        assertThatThrownBy(
-                () -> {
-                  while (rows.next()) {
-                    // reads on until it is refused
-                  }
-                })
-            .isInstanceOf(SQLException.class)
-            .hasMessageContaining("column masks of lab.wide have changed");
-      }
+      ResultSet rows = statement.executeQuery("select id, space(1000) from " + table);
+      assertThat(rows.next()).isTrue();
+      results.add(rows);
+    }
+    return results;
+  }
+
+  private static void assertFetchesFail(List<ResultSet> results, String message)
+      throws SQLException {
+    for (ResultSet rows : results) {
+      assertThatThrownBy(
+              () -> {
+                while (rows.next()) {
+                  // reads on until it is refused
+                }
+              })
+          .isInstanceOf(SQLException.class)
+          .hasMessageContaining(message);
+      rows.getStatement().close();
     }
   }
 }
