@@ -191,6 +191,17 @@ final class FlightJdbcTest {
         .hasStackTraceContaining("too large to be exact");
     assertThat(rows("SELECT 1 + CAST(? AS BIGINT)", Long.MAX_VALUE - 1))
         .containsExactly("9223372036854775807");
+    assertThat(rows("EXPLAIN SELECT * FROM sales.orders WHERE id = ?", 3)).isNotEmpty();
+    for (String kind : List.of("EXTERNAL TABLE hr.copied", "VIEW hr.viewed")) {
+      try (PreparedStatement create =
+          connection.prepareStatement(
+              "CREATE " + kind + " AS SELECT region FROM sales.orders WHERE id = ?")) {
+        create.setInt(1, 3);
+        create.executeUpdate();
+      }
+    }
+    assertThat(rows("SELECT * FROM hr.copied UNION ALL SELECT * FROM hr.viewed"))
+        .containsExactly("West", "West");
     assertThat(rows("SHOW TABLES IN sales LIKE ?", "ord*")).containsExactly("orders");
   }
 

@@ -5,9 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.nyala.engine.memory.MemoryPool;
 import io.nyala.server.flight.TestFlightPort;
 import io.nyala.server.operation.Operation;
 import io.nyala.server.operation.OperationState;
+import io.nyala.server.operation.ResultMemory;
+import io.nyala.server.operation.SlowClientMonitor;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -340,6 +343,30 @@ final class FlightSqlTest {
   }
 
   @Test
+  void aStalledReaderThatBlocksOthersGetsAnError() throws Exception {
+    Caller alice = new Caller("alice");
+    FlightStream stalled = alice.open(alice.sql.execute(FlightSqlServer.LARGE, alice.login));
+    assertThat(stalled.next()).isTrue();
+    Operation query =
+        server.operations.unclosedOperations().stream()
+            .filter(each -> !each.state().isTerminal())
+            .findFirst()
+            .orElseThrow();
+    SlowClientMonitor monitor =
+        new SlowClientMonitor(
+            server.operations,
+            ResultMemory.of(MemoryPool.root("unused", 1L << 30)),
+            () -> 1,
+            Duration.ofMillis(1));
+    await(
+        () -> {
+          monitor.run();
+          return query.failure().isPresent();
+        });
+    assertFails(FlightStatusCode.TIMED_OUT, "fetched too few rows", () -> rowsOf(stalled));
+  }
+
+  @Test
   @SuppressWarnings("deprecation") // clients still send CancelQuery
   void everyKindOfCancellationEndsTheStatement() throws Exception {
     Caller admin = new Caller("admin");
@@ -360,8 +387,8 @@ final class FlightSqlTest {
             .findFirst()
             .orElseThrow()
             .queryId();
-    server.operations.kill(queryId, "bob");
-    assertFails(FlightStatusCode.CANCELLED, "killed by bob", () -> rowsOf(killed));
+    admin.sql.executeUpdate("KILL QUERY '" + queryId + "'", admin.login);
+    assertFails(FlightStatusCode.CANCELLED, "killed by admin", () -> rowsOf(killed));
 
     assertFails(
         FlightStatusCode.TIMED_OUT,

@@ -749,7 +749,8 @@ public final class Operation {
     observer = StatementWatch.NONE;
     StatementCost statementCost = cost;
     try {
-      if (statementCost != null) {
+      // A description is charged, but does not count as a statement.
+      if (statementCost != null && isListed()) {
         statementCost.recordStatementEnd();
         endedWatch.onCost(costMeter().cost(), costMeter().isHiddenFromUser());
       }

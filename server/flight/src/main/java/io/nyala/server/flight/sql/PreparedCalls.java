@@ -44,14 +44,14 @@ record PreparedCalls(ClientSessions sessions, StatementCalls statements) {
   /** Compiles a statement without running it. */
   StatementSignature describe(Session session, String text) {
     StatementTemplate template = templateOf(session, text);
-    String marked = template.withMarkers();
+
     ParameterTypes found = new ParameterTypes();
     Optional<ResultSchema> schema;
     if (template.parameterCount() == 0) {
       schema = statements.describe(session, text, Optional.empty());
-    } else if (StatementOutline.isQuery(marked) || StatementOutline.writesRows(marked)) {
-      schema = statements.describe(session, marked, Optional.of(found));
-    } else if (StatementOutline.returnsRows(marked).orElse(false)) {
+    } else if (template.acceptsMarkers()) {
+      schema = statements.describe(session, template.withMarkers(), Optional.of(found));
+    } else if (StatementOutline.returnsRows(template.text().withNulls()).orElse(false)) {
       // Other statements take literals at most places, so a marker would not be parsed.
       schema =
           statements.describe(

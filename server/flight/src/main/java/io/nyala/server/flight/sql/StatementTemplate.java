@@ -3,6 +3,7 @@ package io.nyala.server.flight.sql;
 import io.nyala.planner.context.ParameterTypes;
 import io.nyala.planner.grammar.hive.GrammarLimits;
 import io.nyala.planner.parser.PreparedText;
+import io.nyala.planner.parser.reader.StatementOutline;
 import io.nyala.planner.parser.token.ScriptSplitter;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -131,6 +132,14 @@ record StatementTemplate(
 
   int parameterCount() {
     return text.pieces().size() - 1;
+  }
+
+  /** Returns whether the parameters are expressions of a query or a write, as markers must be. */
+  boolean acceptsMarkers() {
+    String start = text.pieces().get(0);
+    return StatementOutline.isQuery(start)
+        || StatementOutline.writesRows(start)
+        || tokenize(start).stream().anyMatch(token -> token.text().equals("select"));
   }
 
   /** Returns the text from which the planner finds the types of the parameters. */
