@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class ColumnSums {
   private static final DecimalMark[] MARKS = DecimalMark.values();
 
+  private static final int MIN_DIGITS_OF_NOISE = 7;
+
   private static final double[] UNITS =
       IntStream.range(0, 20).mapToDouble(scale -> Math.pow(10, -scale)).toArray();
 
@@ -45,7 +47,7 @@ final class ColumnSums {
       for (int i = 0; i < MARKS.length; i++) {
         double value = parser.parseNumber(cell, MARKS[i]);
         values[first + i] = value;
-        units[first + i] = Double.isNaN(value) ? 0 : unitOf(parser.scale());
+        units[first + i] = Double.isNaN(value) ? 0 : unitOf(value, parser.scale());
         isKnown |= !Double.isNaN(value);
       }
       return isKnown;
@@ -55,11 +57,19 @@ final class ColumnSums {
       for (int i = 0; i < MARKS.length; i++) {
         WrittenNumber number = RowShape.parseNumber(cell, MARKS[i]);
         values[first + i] = number == null ? Double.NaN : number.value().doubleValue();
-        units[first + i] = number == null ? 0 : unitOf(Math.max(0, number.value().scale()));
+        units[first + i] =
+            number == null ? 0 : unitOf(values[first + i], Math.max(0, number.value().scale()));
       }
     }
 
-    private static double unitOf(int scale) {
+    /** The last digits of 3.4000000000000004 come from binary arithmetic, and are no evidence. */
+    private static double unitOf(double value, int scale) {
+      for (int fewer = 0; fewer < Math.min(scale - MIN_DIGITS_OF_NOISE, UNITS.length); fewer++) {
+        double digits = value / UNITS[fewer];
+        if (Math.abs(digits - Math.rint(digits)) <= Math.abs(digits) * 1e-14) {
+          return UNITS[fewer];
+        }
+      }
       return scale < UNITS.length ? UNITS[scale] : Math.pow(10, -scale);
     }
 
@@ -83,6 +93,8 @@ final class ColumnSums {
   /** The number of addends other than zero. */
   private final long[] counts;
 
+  private long rowCount;
+
   ColumnSums(int columnCount) {
     int size = columnCount * MARKS.length;
     sums = new double[size];
@@ -96,6 +108,7 @@ final class ColumnSums {
   }
 
   void add(Numbers row) {
+    rowCount++;
     for (int i = 0; i < sums.length; i++) {
       double value = row.values[i];
       if (value != 0 && !Double.isNaN(value)) {
@@ -112,6 +125,7 @@ final class ColumnSums {
 
   /** Takes out a row that has turned out to be a subtotal. */
   void remove(Numbers row) {
+    rowCount--;
     for (int i = 0; i < sums.length; i++) {
       double value = row.values[i];
       if (value != 0 && !Double.isNaN(value)) {
@@ -120,6 +134,39 @@ final class ColumnSums {
         counts[i]--;
       }
     }
+  }
+
+  long rowCount() {
+    return rowCount;
+  }
+
+  /** Returns whether the row has a number in a column whose gains and losses cancel. */
+  boolean hasMixedSigns(Numbers row) {
+    return IntStream.range(0, sums.length)
+        .anyMatch(i -> !Double.isNaN(row.values[i]) && cancels(i));
+  }
+
+  private boolean cancels(int i) {
+    return Math.abs(sums[i]) < absoluteSums[i] * (1 - 1e-9);
+  }
+
+  /** Returns whether a number of the row is the rounded average of its column. */
+  boolean matchesAverage(Numbers row) {
+    return IntStream.range(0, sums.length)
+        .anyMatch(
+            i ->
+                counts[i] > 1
+                    && Math.min(
+                            Math.abs(sums[i] / counts[i] - row.values[i]),
+                            Math.abs(sums[i] / rowCount - row.values[i]))
+                        <= row.units[i] / 2 + absoluteSums[i] * 1e-11);
+  }
+
+  /** Returns whether the row's first number continues a count of the rows, as 3 after 1 and 2. */
+  boolean continuesCount(Numbers row) {
+    return counts[0] > 1
+        && row.values[0] == previous[0] + 1
+        && previous[0] == beforePrevious[0] + 1;
   }
 
   /** Returns whether a number of the row is larger than the sum of its column so far. */
@@ -181,7 +228,7 @@ final class ColumnSums {
     if (counts[i] < 2 || continuesPattern) {
       return 0;
     }
-    if (Math.abs(sums[i]) < absoluteSums[i] * (1 - 1e-9) && Math.abs(value) < largest[i]) {
+    if (cancels(i) && Math.abs(value) < largest[i]) {
       // Gains and losses cancel, so the sum is as large as an ordinary value.
       return Math.max(0, log2(1 + Math.abs(value) / width) - 4);
     }
@@ -207,7 +254,7 @@ final class ColumnSums {
   private double matchWidth(Numbers row, int i) {
     double value = Math.abs(row.values[i]);
     double difference = Math.abs(sums[i] - row.values[i]);
-    if (counts[i] == 0 || value == 0 || Double.isNaN(difference)) {
+    if (counts[i] == 0 || Double.isNaN(difference)) {
       return 0;
     }
     double noise = absoluteSums[i] * 1e-11;

@@ -9,6 +9,9 @@ import io.nyala.transfer.read.RawRow;
  * @param isCertain whether the row can be skipped without a question
  */
 record ExtraRow(long line, String description, Role role, boolean isCertain) {
+  /** Only this many rows of a list keep their text. */
+  static final int MAX_DESCRIBED_ROWS = 1000;
+
   enum Role {
     UNITS("units or more column names"),
     /** A first row that has text where the other rows have values, but is complete like them. */
@@ -27,5 +30,10 @@ record ExtraRow(long line, String description, Role role, boolean isCertain) {
 
   ExtraRow(RawRow row, Role role, boolean isCertain) {
     this(row.line(), row.describe(), role, isCertain);
+  }
+
+  /** Returns the row without its text, which keeps a long list of rows small. */
+  ExtraRow withoutText() {
+    return new ExtraRow(line, "line " + line, role, isCertain);
   }
 }

@@ -25,8 +25,8 @@ final class ExtraRowRules {
   /** A number of cells is usual once this many rows have had it. */
   private static final int MAX_UNUSUAL_ROWS = 200;
 
-  private static final int MAX_DESCRIBED_ROWS = 1000;
-  private static final List<String> STARTS_OF_TOTALS = List.of("total", "subtotal", "grand total");
+  /** Below these rows, only a row that is set off can begin another table. */
+  private static final int MAX_ROWS_ABOVE_UNMARKED_TABLE = 1000;
 
   /**
    * What is known about a table before its rows are examined.
@@ -105,7 +105,7 @@ final class ExtraRowRules {
       char first = row.firstText().isEmpty() ? ' ' : row.firstText().charAt(0);
       isSuspectStart[first < isSuspectStart.length ? first : 0] = true;
     }
-    "-=_+:|#*TSG".chars().forEach(c -> isSuspectStart[c] = true);
+    "-=_+:|#*".chars().forEach(c -> isSuspectStart[c] = true);
   }
 
   /** Concatenated files have a byte order mark before each header. */
@@ -126,10 +126,7 @@ final class ExtraRowRules {
   }
 
   private void collect(ExtraRow row) {
-    found.add(
-        found.size() < MAX_DESCRIBED_ROWS
-            ? row
-            : new ExtraRow(row.line(), "line " + row.line(), row.role(), row.isCertain()));
+    found.add(found.size() < ExtraRow.MAX_DESCRIBED_ROWS ? row : row.withoutText());
   }
 
   private boolean isSetOff(RawRow row) {
@@ -155,7 +152,8 @@ final class ExtraRowRules {
     boolean isSetOff = isSetOff(row) || lineOfLastTitle > 0;
     if (!held.isEmpty()
         && (isSetOff
-            || (dataRowCount < MAX_DESCRIBED_ROWS && beginsWithLetter(row, firstValueColumn)))) {
+            || (dataRowCount < MAX_ROWS_ABOVE_UNMARKED_TABLE
+                && beginsWithLetter(row, firstValueColumn)))) {
       RowShape shape = new RowShape(row);
       isHeaderClear = beginsTable(shape, isSetOff);
       possibleHeader =
@@ -252,11 +250,6 @@ final class ExtraRowRules {
     }
     Cell cell = row.cell(column);
     String text = cell == null ? "" : cell.strippedText().replace("\ufeff", "");
-    for (String start : STARTS_OF_TOTALS) {
-      if (text.equalsIgnoreCase(start)) {
-        return totals.isLabelRare();
-      }
-    }
     return firstTextsAbove.contains(text) || text.startsWith("# ") || RowShape.isRule(row, 3);
   }
 
@@ -413,7 +406,9 @@ final class ExtraRowRules {
         shapes.misfits(row).anyMatch(column -> row.kind(column) == Kind.WORD);
     boolean isSparse = shapes.hasUnusualGap(row) || isShort(row);
     boolean isNote =
-        (hasNoValues && LayoutWords.beginsNote(text))
+        (hasNoValues
+                && LayoutWords.beginsNote(text)
+                && (isSetOff || isSparse || hasWordAmongValues || !text.matches("\\p{L}+")))
             || (isAmongValues && (isSparse || isSetOff || LayoutWords.isTrailer(text)))
             || (isSetOff
                 && (row.isFact()

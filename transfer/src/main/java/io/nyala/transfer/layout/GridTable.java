@@ -8,6 +8,7 @@ import io.nyala.transfer.layout.ExtraRowRules.NextTable;
 import io.nyala.transfer.read.CellGrid;
 import io.nyala.transfer.read.CellGrid.MergedRange;
 import io.nyala.transfer.read.CellTable;
+import io.nyala.transfer.read.LayoutOptions.LineRange;
 import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.value.Cell;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -30,7 +32,7 @@ public final class GridTable implements CellTable {
   private static final int MAX_COMMENT_ROWS = 10_000;
   private static final int MAX_NAMED_TITLES = 20;
 
-  private final CellGrid grid;
+  private CellGrid grid;
   private final ReadOptions options;
   private final ConsolePrompter console;
   private TableBounds bounds;
@@ -46,14 +48,15 @@ public final class GridTable implements CellTable {
 
   /** Reads the file and decides which rows are data. May ask the user. */
   public GridTable(CellGrid grid, ReadOptions options, ConsolePrompter console) throws IOException {
-    this.grid = grid;
+    LineRange columns = options.layout.columns;
+    this.grid = columns == null ? grid : GridColumns.of(grid, columns);
     this.options = options;
     this.console = console;
     this.bounds =
         new TableBounds(options.layout.lines, options.headerLine, options.layout.headerRows);
     boolean isSettled = false;
     while (!isSettled) {
-      isSettled = findHeader() && findExtraRows();
+      isSettled = findHeader() && findColumns() && findExtraRows();
     }
     this.headings = chooseHeadings();
   }
@@ -110,6 +113,17 @@ public final class GridTable implements CellTable {
     return true;
   }
 
+  /** Looks for tables side by side. Returns false if an answer has changed the columns. */
+  private boolean findColumns() {
+    if (header.isEmpty() || options.guessesNothing || grid instanceof GridColumns) {
+      return true;
+    }
+    Optional<LineRange> columns =
+        GridColumns.askForTable(header.get(header.size() - 1), body(), console);
+    columns.ifPresent(range -> grid = GridColumns.of(grid, range));
+    return columns.isEmpty();
+  }
+
   private List<RowShape> readSample() throws IOException {
     long firstLine =
         Math.max(bounds.lines().first(), Objects.requireNonNullElse(bounds.headerLine(), 0L));
@@ -128,7 +142,10 @@ public final class GridTable implements CellTable {
           return rows.size() < SAMPLE_ROWS + Math.min(commentCount[0], MAX_COMMENT_ROWS);
         });
     if (rows.isEmpty() && firstLine <= 1 && bounds.lines().last() == Long.MAX_VALUE) {
-      throw console.error("The file has only empty rows");
+      throw console.error(
+          options.layout.columns == null
+              ? "The file has only empty rows"
+              : "The columns " + options.layout.columns + " are empty. Correct --columns");
     }
     if (rows.isEmpty() && (bounds.headerLine() == null || bounds.headerLine() == 0)) {
       throw console.error("The lines " + bounds.lines() + " have no rows. Correct --lines");
@@ -255,7 +272,7 @@ public final class GridTable implements CellTable {
     if (header.isEmpty()) {
       List<String> target = options.layout.targetColumns;
       int usedWidth = sample.stream().mapToInt(row -> row.raw.usedWidth()).max().orElse(0);
-      if (target.contains("column_1")
+      if (target.stream().anyMatch(name -> name.matches("column_\\d+"))
           || (usedWidth != target.size()
               && (usedWidth > target.size()
                   || sample.get(0).raw.cells().size() != target.size()))) {

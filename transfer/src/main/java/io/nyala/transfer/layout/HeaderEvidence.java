@@ -14,6 +14,8 @@ final class HeaderEvidence {
   enum Verdict {
     HEADER,
     PROBABLY_HEADER,
+    /** Words above words, without evidence for either. */
+    UNDECIDED,
     PROBABLY_DATA,
     DATA
   }
@@ -137,10 +139,7 @@ final class HeaderEvidence {
             .allMatch(i -> Math.abs(numbers[i] - numbers[i - 1] - step) < Math.abs(step) * 1e-6);
   }
 
-  /**
-   * Judges a row of words above words. Each column votes. A row that nothing tells from the rows
-   * below is in doubt, because a file without a header would lose it.
-   */
+  /** Judges a row of words above words. Each column votes. */
   private Verdict judgeText() {
     // Programs write the index of their rows without a heading.
     int headerVotes = !row.has(0) && below.rows.stream().allMatch(other -> other.has(0)) ? 1 : 0;
@@ -153,6 +152,9 @@ final class HeaderEvidence {
     }
     if (headerVotes > dataVotes || (dataVotes == 0 && below.rows.size() < 2)) {
       return Verdict.HEADER;
+    }
+    if (dataVotes == 0) {
+      return Verdict.UNDECIDED;
     }
     return dataVotes > headerVotes ? Verdict.PROBABLY_DATA : Verdict.PROBABLY_HEADER;
   }
@@ -213,11 +215,17 @@ final class HeaderEvidence {
                             && value.length() != text.length());
     boolean isNoCategory = values.stream().distinct().count() * 5 <= values.size();
     boolean isDistinct = !isCode || values.stream().noneMatch(value -> formOf(value).contains("9"));
-    return (hasOtherForm && isDistinct && differsBeyondWordCount(form, values))
-            || hasOtherLength
-            || isNoCategory
-        ? 1
-        : 0;
+    if ((hasOtherForm && isDistinct && differsBeyondWordCount(form, values))
+        || hasOtherLength
+        || isNoCategory) {
+      return 1;
+    }
+    // A full name above full names, or a sentence above sentences, is rarely a heading.
+    boolean isLikeValues =
+        LayoutWords.isSentence(text)
+            ? values.stream().filter(LayoutWords::isSentence).count() * 2 > values.size()
+            : text.contains(" ") && share(values, HeaderEvidence::formOf, form) > 0.75;
+    return isLikeValues ? -1 : 0;
   }
 
   /** Returns false for a row such as "New York" above "Rome" and "Oslo". */

@@ -95,7 +95,9 @@ final class HeaderFinder {
       return row.hasValues() ? verdict : Verdict.HEADER;
     }
     boolean isWeak = !below.hasValueColumns() && !row.hasUsualHeadings();
-    return verdict == Verdict.PROBABLY_HEADER || (verdict == Verdict.HEADER && isWeak)
+    return verdict == Verdict.PROBABLY_HEADER
+            || verdict == Verdict.UNDECIDED
+            || (verdict == Verdict.HEADER && isWeak)
         ? Verdict.PROBABLY_DATA
         : verdict;
   }
@@ -296,6 +298,8 @@ final class HeaderFinder {
               + later.raw.describe()
               + " on",
           earlier.hasValues()
+                  || earlier.firstText().matches(".*\\d.*")
+                  || judge(rows.indexOf(earlier)) != Verdict.HEADER
               ? List.of(bounds.noHeaderChoice(), bounds.headerChoice(earlier))
               : List.of(bounds.headerChoice(earlier), bounds.noHeaderChoice()));
     }
@@ -323,11 +327,21 @@ final class HeaderFinder {
               + " to change that");
       return untitledChoice(row).value();
     }
+    if (verdict == Verdict.UNDECIDED
+        && (above.isEmpty() || row.followsBlank())
+        && laterHeader == null) {
+      console.note(
+          "The column names are taken from "
+              + row.raw.describe()
+              + ". Use --header-line 0 if that row is data");
+      return bounds.withHeader(row.line(), 1);
+    }
+    boolean mayBeHeader = verdict == Verdict.PROBABLY_HEADER || verdict == Verdict.UNDECIDED;
     List<Choice<TableBounds>> choices = new ArrayList<>();
     if (laterHeader != null) {
       choices.add(bounds.headerChoice(laterHeader));
     }
-    if (verdict == Verdict.PROBABLY_HEADER) {
+    if (mayBeHeader) {
       choices.add(bounds.headerChoice(row));
     }
     if (!above.isEmpty()) {
@@ -347,7 +361,7 @@ final class HeaderFinder {
     return console.ask(
         "The row in "
             + row.raw.describe()
-            + (verdict == Verdict.PROBABLY_HEADER
+            + (mayBeHeader
                 ? " may be column names or data"
                 : " looks like data, not like column names"),
         choices.stream().distinct().toList());

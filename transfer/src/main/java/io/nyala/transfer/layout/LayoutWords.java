@@ -2,12 +2,15 @@ package io.nyala.transfer.layout;
 
 import io.nyala.semantics.value.Utf8;
 import io.nyala.transfer.plain.PlainCell;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The words that hint at the role of a row, in common languages. A word is only one piece of
@@ -46,6 +49,31 @@ public final class LayoutWords {
 
   private static final Set<String> QUALIFIERS_OF_TOTALS =
       words("grand sub sous général general geral genel generale");
+
+  /** Has a bit for the first two bytes of each label of a total, in each usual spelling. */
+  private static final BitSet STARTS_OF_TOTALS = new BitSet();
+
+  static {
+    Stream.of(TOTALS, QUALIFIERS_OF_TOTALS, TOTAL_ENDINGS)
+        .flatMap(Collection::stream)
+        .flatMap(
+            word ->
+                Stream.of(
+                    word,
+                    word.toUpperCase(Locale.ROOT),
+                    word.substring(0, 1).toUpperCase(Locale.ROOT) + word.substring(1)))
+        .forEach(
+            word -> STARTS_OF_TOTALS.set(firstTwoBytes(word.getBytes(StandardCharsets.UTF_8), 0)));
+  }
+
+  /** Words that label a total only if the row holds the sums. */
+  private static final Pattern WEAK_LABEL_OF_SUM =
+      Pattern.compile(
+          "(?iu)(net|netto|gross|brutto|balance|saldo|solde|result|ergebnis|together|combined|i alt|iš viso|סה.?כ|Σ|∑|total\\p{L}+|\\p{L}+summ[ae])\\h*:?");
+
+  private static final Set<String> AVERAGES =
+      words(
+          "average avg mean durchschnitt mittelwert moyenne media média promedio gemiddelde среднее 平均 평균");
 
   private static final Set<String> HEADINGS =
       words(
@@ -139,6 +167,33 @@ public final class LayoutWords {
     return words.stream().anyMatch(TOTALS::contains)
         || (!words.isEmpty() && WORDS_FOR_ALL.contains(words.get(0)))
         || TOTAL_ENDINGS.stream().anyMatch(String.join("", words)::endsWith);
+  }
+
+  /** Returns whether the text confirms that a row with the sums is a total. */
+  static boolean mayLabelSum(String text) {
+    return mentionsTotal(text)
+        || (text.length() < MAX_LABEL_LENGTH && WEAK_LABEL_OF_SUM.matcher(text).matches());
+  }
+
+  static boolean mentionsAverage(String text) {
+    return wordsOfLabel(text).stream().anyMatch(AVERAGES::contains);
+  }
+
+  /** Returns whether a cell may begin with a word for a total. Most cells cost two bytes. */
+  static boolean mayBeginWithTotal(PlainCell cell) {
+    return cell.length() > 1
+        && STARTS_OF_TOTALS.get(firstTwoBytes(cell.data, cell.start))
+        && mayMentionTotal(cell);
+  }
+
+  /** Returns whether a text may begin with a word for a total. */
+  static boolean mayBeginWithTotal(String text) {
+    byte[] start = text.substring(0, Math.min(text.length(), 2)).getBytes(StandardCharsets.UTF_8);
+    return start.length > 1 && STARTS_OF_TOTALS.get(firstTwoBytes(start, 0));
+  }
+
+  private static int firstTwoBytes(byte[] data, int start) {
+    return (data[start] & 0xff) << 8 | (data[start + 1] & 0xff);
   }
 
   /** Returns false if {@link #mentionsTotal} is certainly false. Creates no objects. */

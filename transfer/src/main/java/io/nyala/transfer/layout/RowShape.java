@@ -19,6 +19,7 @@ final class RowShape {
   /** The layout is judged from this many columns, which bounds the work for very wide files. */
   static final int MAX_COLUMNS = 256;
 
+  private static final int MAX_STARS = 5;
   private static final String RULE_CHARACTERS = "-=_+|:~*  ─━═┼╋";
 
   enum Kind {
@@ -113,7 +114,10 @@ final class RowShape {
             || !text.chars().allMatch(c -> RULE_CHARACTERS.indexOf(c) >= 0)) {
           return false;
         }
-        longest = Math.max(longest, text.length());
+        // A few stars or plus signs are a rating.
+        boolean isRating =
+            text.length() <= MAX_STARS && text.chars().allMatch(c -> c == '*' || c == '+');
+        longest = Math.max(longest, isRating ? 0 : text.length());
       }
     }
     return longest >= minimumLength;

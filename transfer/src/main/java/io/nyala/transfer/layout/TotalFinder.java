@@ -8,8 +8,11 @@ import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.value.Cell;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,15 @@ final class TotalFinder {
   private static final int MAX_EXAMINED_CELLS = 50_000;
   private static final int MAX_LABEL_COLUMNS = 4;
 
+  /** Every row of a large file is searched for a label in this many columns. */
+  private static final int MAX_WATCHED_COLUMNS = 2;
+
+  /**
+   * A total of gains and losses is no larger than an ordinary value. Up to this many numbers, a
+   * file is summed only to rule out such a total.
+   */
+  private static final int MAX_NUMBERS_TO_SUM_WITHOUT_HINT = 500_000;
+
   /** The evidence that a first or last row needs. Inner rows need more, because they are many. */
   private static final double BITS_FOR_OUTER_ROW = 5.5;
 
@@ -31,7 +43,8 @@ final class TotalFinder {
   private static final double BITS_OF_UNUSUAL_FORM = 5;
 
   /**
-   * If more ordinary rows are labelled Total, the word is a category, as in official statistics.
+   * If more ordinary rows are labelled Total, the word is a category, as in official statistics,
+   * unless they close groups of different items.
    */
   private static final int MAX_ORDINARY_TOTALS = 10;
 
@@ -49,6 +62,7 @@ final class TotalFinder {
   private final boolean isCsv;
   private final int[] numberColumns;
   private final int[] labelColumns;
+  private final int[] watchedColumns;
   private final int[] allColumns;
   private final boolean sumsAllRows;
   private final Map<String, Label> labels = new HashMap<>();
@@ -56,6 +70,11 @@ final class TotalFinder {
 
   /** Totals whose rows have the form of data, and whose label is not the word subtotal. */
   private final List<ExtraRow> ordinaryTotals = new ArrayList<>();
+
+  /**
+   * The texts directly above the labels of ordinary totals. In a list of categories they repeat.
+   */
+  private final Set<String> itemsAboveTotals = new HashSet<>();
 
   /** Consecutive sums of groups, each of which alone may be chance. */
   private final List<Opening> chain = new ArrayList<>();
@@ -73,7 +92,9 @@ final class TotalFinder {
   private @Nullable RawRow firstLabelledRow;
   private long ordinaryLabelCount;
   private long cellsToExamine = MAX_EXAMINED_CELLS;
-  private boolean hasSkippedRows;
+  private @Nullable RawRow previousRow;
+  private long skippedRowCount;
+  private boolean hasManySubtotals;
   private boolean needsAllSums;
 
   TotalFinder(ColumnShapes shapes, boolean isCsv, boolean sumsAllRows) {
@@ -89,6 +110,11 @@ final class TotalFinder {
             .columns(column -> column < 2 || shapes.kind(column) != Kind.NUMBER)
             .limit(MAX_LABEL_COLUMNS)
             .toArray();
+    this.watchedColumns =
+        shapes
+            .columns(column -> column == 0 || shapes.kind(column) == Kind.WORD)
+            .limit(MAX_WATCHED_COLUMNS)
+            .toArray();
     this.all = new ColumnSums(numberColumns.length);
     this.group = new ColumnSums(numberColumns.length);
     this.sumsAllRows = sumsAllRows;
@@ -97,18 +123,31 @@ final class TotalFinder {
 
   /** Takes an inner row whose form is like that of the others. */
   void addOrdinary(RawRow row) {
-    if (cellsToExamine > 0 || numberColumns.length == 0) {
+    if (cellsToExamine > 0
+        || numberColumns.length == 0
+        || (isLabelRare() && mayBeginWithTotal(row))) {
       add(row, false, false);
     } else if (sumsAllRows) {
       addData(row, new Numbers(row, numberColumns, plain, parser), Label.NONE, false);
     } else {
-      hasSkippedRows = true;
+      skippedRowCount++;
     }
   }
 
+  private boolean mayBeginWithTotal(RawRow row) {
+    for (int column : watchedColumns) {
+      if (row.findPlainCell(column, plain)
+          ? LayoutWords.mayBeginWithTotal(plain)
+          : !row.isEmpty(column) && LayoutWords.mayBeginWithTotal(row.cell(column).text())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns whether few ordinary rows are labelled as totals, so that the label is no category. */
-  boolean isLabelRare() {
-    return ordinaryLabelCount <= MAX_ORDINARY_TOTALS;
+  private boolean isLabelRare() {
+    return hasManySubtotals || ordinaryLabelCount <= MAX_ORDINARY_TOTALS;
   }
 
   /** Returns whether a row may be a total of rows that were not summed. */
@@ -138,17 +177,23 @@ final class TotalFinder {
     Numbers numbers = new Numbers(row, numberColumns, plain, parser);
     Label label = labelOf(row);
     if (cellsToExamine <= 0 && !sumsAllRows) {
-      hasSkippedRows = true;
+      skippedRowCount++;
       boolean isExceeded = all.isExceededBy(numbers);
       boolean isLabelled = label != Label.NONE && isLabelRare();
       needsAllSums |=
           isLast
-              ? isExceeded || isLabelled || (!numbers.isEmpty() && lacksLabel(row))
+              ? isExceeded
+                  || isLabelled
+                  || (!numbers.isEmpty() && lacksLabel(row))
+                  || isLabelledAverage(row)
               : isExceeded || (isLabelled && label == Label.EXACT);
+      needsAllSums = needsAllSums || (all.hasMixedSigns(numbers) && mayBeBalance(row, isLast));
       return false;
     }
-    cellsToExamine -= totals.isEmpty() ? numberColumns.length + labelColumns.length : 0;
+    boolean hasTotals = !totals.isEmpty() || (!ordinaryTotals.isEmpty() && isLabelRare());
+    cellsToExamine -= hasTotals ? 0 : numberColumns.length + labelColumns.length;
     if (numbers.isEmpty() && label == Label.NONE) {
+      previousRow = row;
       return false;
     }
     if (label != Label.NONE && !isUnusual(row, isSetOff)) {
@@ -157,7 +202,7 @@ final class TotalFinder {
     int cellCount = row.filledCellCount();
     boolean dropsLabel = cellCount < previousCellCount;
     previousCellCount = cellCount;
-    if (firstRow != null
+    if (previousRow != null
         && (isTotal(row, numbers, label, isLast, isSetOff)
             || completesChain(row, numbers, dropsLabel))) {
       chain.clear();
@@ -168,23 +213,59 @@ final class TotalFinder {
     return false;
   }
 
+  /** Returns whether it is worthwhile to compare a row with the sums of gains and losses. */
+  private boolean mayBeBalance(RawRow row, boolean isLast) {
+    RowShape shape = new RowShape(row);
+    return isLast
+        ? hasFirstGap(shape)
+            || skippedRowCount * numberColumns.length < MAX_NUMBERS_TO_SUM_WITHOUT_HINT
+        : hasFirstGap(shape) && lacksLabel(row);
+  }
+
+  private boolean isLabelledAverage(RawRow row) {
+    return wordsOf(row).anyMatch(LayoutWords::mentionsAverage);
+  }
+
+  private static Stream<String> wordsOf(RawRow row) {
+    RowShape shape = new RowShape(row);
+    return shape.columnsOf(Kind.WORD).mapToObj(shape::text);
+  }
+
   private boolean isTotal(
       RawRow row, Numbers numbers, Label label, boolean isLast, boolean isSetOff) {
     long addends = Math.max(all.matchedAddends(numbers), group.matchedAddends(numbers));
+    if (isLast
+        && label == Label.NONE
+        && ((addends > 1 && wordsOf(row).anyMatch(LayoutWords::mayLabelSum))
+            || (all.matchesAverage(numbers) && isLabelledAverage(row)))) {
+      report(row, label, false, false);
+      return true;
+    }
     if (addends == 0 && label == Label.NONE) {
       return false;
     }
     boolean isUnusual = isUnusual(row, isSetOff);
     double bits = Math.max(all.evidence(numbers), group.evidence(numbers));
+    boolean isNumbered = numberColumns[0] == 0 && all.continuesCount(numbers);
     boolean isTotal =
         switch (label) {
           case EXACT ->
               addends > 0 || isLast || (isUnusual && !numbers.isEmpty() && !isAboveGroup());
-          case MENTION -> addends > 1 || (isUnusual && (addends > 0 || isLast));
+          case MENTION ->
+              addends > 1
+                  || (isUnusual && (addends > 0 || isLast))
+                  || (isLast && all.rowCount() > 2 && all.isExceededBy(numbers));
           case NONE ->
-              (isUnusual && isLast && addends > 1 && lacksLabel(row) && row.usedWidth() > 1)
+              (isUnusual
+                      && isLast
+                      && addends > 1
+                      && !isNumbered
+                      && lacksLabel(row)
+                      && row.usedWidth() > 1)
                   || bits + (isUnusual && bits > 0 ? BITS_OF_UNUSUAL_FORM : 0)
-                      >= (isLast || !totals.isEmpty() ? BITS_FOR_OUTER_ROW : BITS_FOR_INNER_ROW);
+                      >= ((isLast || !totals.isEmpty()) && (isUnusual || !isNumbered)
+                          ? BITS_FOR_OUTER_ROW
+                          : BITS_FOR_INNER_ROW);
         };
     if (isTotal) {
       boolean isCertain =
@@ -196,6 +277,9 @@ final class TotalFinder {
                       && isMostlyEmpty(row)
                       && cannotBeData(row, false, addends));
       report(row, label, isUnusual, isCertain);
+      if (label != Label.NONE && addends > 1 && previousRow != null) {
+        noteItemAbove(row, previousRow);
+      }
     }
     return isTotal;
   }
@@ -235,7 +319,24 @@ final class TotalFinder {
   private void report(RawRow row, Label label, boolean isUnusual, boolean isCertain) {
     ExtraRow total = new ExtraRow(row, ExtraRow.Role.TOTAL, isCertain);
     boolean isSubtotal = total.description().matches("(?is).*(sub.?tota|zwischensumme|小计|小計|소계).*");
-    (label == Label.NONE || isUnusual || isSubtotal ? totals : ordinaryTotals).add(total);
+    boolean isOrdinary = label != Label.NONE && !isUnusual && !isSubtotal;
+    List<ExtraRow> list = isOrdinary ? ordinaryTotals : totals;
+    list.add(list.size() < ExtraRow.MAX_DESCRIBED_ROWS ? total : total.withoutText());
+  }
+
+  /** Tells subtotals, which close groups of different items, from the category Total. */
+  private void noteItemAbove(RawRow total, RawRow above) {
+    if (hasManySubtotals || ordinaryTotals.size() > 4 * MAX_ORDINARY_TOTALS) {
+      return;
+    }
+    RowShape shape = new RowShape(total);
+    shape
+        .columnsOf(Kind.WORD)
+        .filter(column -> LayoutWords.mentionsTotal(shape.text(column)))
+        .findFirst()
+        .ifPresent(column -> itemsAboveTotals.add(new RowShape(above).text(column)));
+    hasManySubtotals =
+        itemsAboveTotals.size() * 2 > Math.max(MAX_ORDINARY_TOTALS, ordinaryLabelCount);
   }
 
   private void addData(RawRow row, Numbers numbers, Label label, boolean isSetOff) {
@@ -258,6 +359,7 @@ final class TotalFinder {
     }
     all.add(numbers);
     group.add(numbers);
+    previousRow = row;
   }
 
   /** Reports the last labelled row if it is the total of the rows that followed it. */
@@ -275,7 +377,7 @@ final class TotalFinder {
       ColumnSums below = firstRow.below();
       boolean isUnusual = isUnusual(firstRow.row(), false);
       double bits = below.evidence(firstRow.numbers());
-      needsAllSums |= hasSkippedRows && below.isExceededBy(firstRow.numbers());
+      needsAllSums |= skippedRowCount > 0 && below.isExceededBy(firstRow.numbers());
       if ((bits > 0 && bits + (isUnusual ? BITS_OF_UNUSUAL_FORM : 0) >= BITS_FOR_OUTER_ROW + 1)
           || (firstRow.label() != Label.NONE && below.matchedAddends(firstRow.numbers()) > 1)
           || (firstRow.label() == Label.EXACT && isUnusual)
@@ -350,13 +452,18 @@ final class TotalFinder {
     RowShape shape = new RowShape(row);
     Cell label = row.cell(shape.firstColumn());
     boolean isQuoted = isCsv && label != null && label.kind() == Cell.Kind.TEXT;
-    boolean hasOnlyGap =
-        shapes
-            .columns(column -> !shape.has(column))
-            .anyMatch(
-                column ->
-                    shapes.rows.stream()
-                        .allMatch(other -> other.line() >= row.line() || other.has(column)));
-    return isSetOff || hasLabelAmongValues(shape) || (hasOnlyGap && !isQuoted && addends > 2);
+    return isSetOff
+        || hasLabelAmongValues(shape)
+        || (hasFirstGap(shape) && !isQuoted && addends > 2);
+  }
+
+  /** Returns whether the row leaves a column empty that all earlier rows of the sample fill. */
+  private boolean hasFirstGap(RowShape row) {
+    return shapes
+        .columns(column -> !row.has(column))
+        .anyMatch(
+            column ->
+                shapes.rows.stream()
+                    .allMatch(other -> other.line() >= row.line() || other.has(column)));
   }
 }

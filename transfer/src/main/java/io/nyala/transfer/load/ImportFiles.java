@@ -2,6 +2,7 @@ package io.nyala.transfer.load;
 
 import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.Printable;
 import io.nyala.spi.catalog.Column;
 import io.nyala.transfer.ScratchDirectory;
 import io.nyala.transfer.TransferFormat;
@@ -9,6 +10,7 @@ import io.nyala.transfer.archive.Unpacker;
 import io.nyala.transfer.columnar.ColumnarFile;
 import io.nyala.transfer.json.JsonRows;
 import io.nyala.transfer.layout.GridTable;
+import io.nyala.transfer.read.CellGrid;
 import io.nyala.transfer.read.CellTable;
 import io.nyala.transfer.read.CsvGrid;
 import io.nyala.transfer.read.HiveTextFormat;
@@ -79,32 +81,46 @@ public final class ImportFiles implements Closeable {
         console,
         () -> {
           Optional<CellTable> noRows = exports.findEmptyJson(file.path(), file.name());
-          files.add(
-              noRows.isPresent()
-                  ? new SchemalessFile(noRows.get(), options, console)
-                  : open(new InputFile(file.path(), file.name(), console), console));
+          if (noRows.isPresent()) {
+            files.add(new SchemalessFile(noRows.get(), options, console));
+          } else {
+            addContent(new InputFile(file.path(), file.name(), console), console);
+          }
         });
   }
 
-  private IncomingFile open(InputFile file, ConsolePrompter console) throws IOException {
+  private void addContent(InputFile file, ConsolePrompter console) throws IOException {
     TransferFormat format = file.detectFormat(this.options);
     ReadOptions options = exports.optionsFor(file, format, this.options);
-    if (format.hasSchema()) {
-      return new FileWithSchema(
-          new ColumnarFile(file.uncompressedFile(), format, console), options, console);
+    switch (format) {
+      case CSV, TSV -> {
+        CsvGrid grid = new CsvGrid(file, format, options);
+        addGrid(grid, grid.options(), console);
+      }
+      case JSON, JSONL ->
+          files.add(new SchemalessFile(openJson(file, format, options), options, console));
+      case XLSX -> addSheets(openWorkbook(file).chooseSheets(options), options, console);
+      case XLS -> addSheets(XlsGrid.open(file, options), options, console);
+      default ->
+          files.add(
+              new FileWithSchema(
+                  new ColumnarFile(file.uncompressedFile(), format, console), options, console));
     }
-    if (format == TransferFormat.CSV || format == TransferFormat.TSV) {
-      CsvGrid grid = new CsvGrid(file, format, options);
-      return new SchemalessFile(
-          new GridTable(grid, grid.options(), console), grid.options(), console);
-    }
-    CellTable table =
-        switch (format) {
-          case JSON, JSONL -> openJson(file, format, options);
-          case XLSX -> new GridTable(openWorkbook(file).chooseSheet(options), options, console);
-          default -> new GridTable(XlsGrid.open(file, options), options, console);
-        };
-    return new SchemalessFile(table, options, console);
+  }
+
+  private void addSheets(
+      Map<String, CellGrid> sheets, ReadOptions options, ConsolePrompter general) {
+    sheets.forEach(
+        (name, grid) -> {
+          ConsolePrompter console =
+              sheets.size() == 1 ? general : general.forFile("sheet " + Printable.quoted(name));
+          runReadStep(console, () -> addGrid(grid, options, console));
+        });
+  }
+
+  private void addGrid(CellGrid grid, ReadOptions options, ConsolePrompter console)
+      throws IOException {
+    files.add(new SchemalessFile(new GridTable(grid, options, console), options, console));
   }
 
   private static CellTable openJson(InputFile file, TransferFormat format, ReadOptions options)

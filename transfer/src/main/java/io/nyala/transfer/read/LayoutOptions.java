@@ -11,7 +11,10 @@ import picocli.CommandLine.Option;
 
 /** The command-line options that say where the table stands in a CSV file or a sheet. */
 public final class LayoutOptions {
-  /** The lines from {@code first} to {@code last}, which is Long.MAX_VALUE for an open end. */
+  /**
+   * The lines or columns from {@code first} to {@code last}, which is Long.MAX_VALUE for an open
+   * end.
+   */
   public record LineRange(long first, long last) {
     @Override
     public String toString() {
@@ -33,6 +36,13 @@ public final class LayoutOptions {
   public LineRange lines = new LineRange(1, Long.MAX_VALUE);
 
   @Option(
+      names = "--columns",
+      paramLabel = "<first-last>",
+      converter = LineRangeConverter.class,
+      description = "Positions of the columns that hold the table, such as 1-3 or 5-.")
+  public @Nullable LineRange columns;
+
+  @Option(
       names = "--keep-line",
       paramLabel = "<line>",
       split = ",",
@@ -52,7 +62,7 @@ public final class LayoutOptions {
   /** The column names of the table to fill; empty for a new table. */
   public List<String> targetColumns = List.of();
 
-  /** Reads the value of {@code --lines}. */
+  /** Reads the value of {@code --lines} or {@code --columns}. */
   public static final class LineRangeConverter implements CommandLine.ITypeConverter<LineRange> {
     private static final Pattern RANGE = Pattern.compile("([1-9]\\d{0,17})-(\\d{0,18})");
 
@@ -67,7 +77,7 @@ public final class LayoutOptions {
         }
       }
       throw new CommandLine.TypeConversionException(
-          "give the first and the last line, such as 5-20, or 5- for all lines from 5 on");
+          "give the first and the last number, such as 5-20, or 5- for all from 5 on");
     }
   }
 }

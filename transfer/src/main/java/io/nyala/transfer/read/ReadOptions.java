@@ -5,6 +5,7 @@ import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.archive.ArchiveOptions;
 import io.nyala.transfer.encoding.EncodingNames;
 import java.nio.charset.Charset;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -100,8 +101,16 @@ public final class ReadOptions implements Cloneable {
       description = "Accept CSV rows that omit their last fields or end with extra empty fields.")
   public boolean allowsRaggedRows;
 
-  @Option(names = "--sheet", paramLabel = "<name>", description = "Sheet of an Excel workbook.")
-  public @Nullable String sheet;
+  @Option(
+      names = "--sheet",
+      paramLabel = "<name>",
+      description = "Sheet of an Excel workbook. May be repeated.")
+  public List<String> sheets = new ArrayList<>();
+
+  @Option(
+      names = "--all-sheets",
+      description = "Import all visible sheets except covers and notes, like several files.")
+  public boolean readsAllSheets;
 
   @Option(
       names = "--json-key",
@@ -180,6 +189,7 @@ public final class ReadOptions implements Cloneable {
         || (headerLine != null && headerLine != 1)
         || layout.headerRows != null
         || layout.lines.first() > 1
+        || layout.columns != null
         || centuryWindowStart != null
         || values.givesOtherNotation();
   }

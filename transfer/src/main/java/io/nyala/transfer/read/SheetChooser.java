@@ -1,19 +1,22 @@
 package io.nyala.transfer.read;
 
 import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.ConsolePrompter.Choice;
 import io.nyala.cli.client.Printable;
 import io.nyala.transfer.value.Cell;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Chooses the sheet of a workbook to import. Covers, notes and hidden sheets are passed over. */
+/** Chooses the sheets of a workbook to import. Covers, notes and hidden sheets are passed over. */
 final class SheetChooser {
   private static final int SAMPLE_ROWS = 60;
   private static final Pattern NAME_OF_NOTES =
@@ -57,6 +60,29 @@ final class SheetChooser {
           : row.filledCellCount() == 1 && text.split(" ", 4).length == 4;
     }
 
+    boolean beginsLike(Sheet other) {
+      return rows.get(0).cells().equals(other.rows.get(0).cells());
+    }
+
+    /**
+     * Returns whether most cells of the first row with several cells are in that of the other
+     * sheet.
+     */
+    boolean sharesHeadingsWith(Sheet other) {
+      List<String> headings = firstWideRow();
+      return headings.stream().filter(Set.copyOf(other.firstWideRow())::contains).count() * 2
+          > headings.size();
+    }
+
+    private List<String> firstWideRow() {
+      RawRow row =
+          rows.stream()
+              .filter(other -> other.filledCellCount() > 1)
+              .findFirst()
+              .orElse(rows.get(0));
+      return row.cells().stream().filter(Objects::nonNull).map(Cell::strippedText).toList();
+    }
+
     int likelihood() {
       return (isHidden ? 0 : 4) + (isNotes() ? 0 : 2) + (isTable() ? 1 : 0);
     }
@@ -65,26 +91,25 @@ final class SheetChooser {
   private SheetChooser() {}
 
   /**
-   * Returns the sheet that the user named with {@code --sheet}. Without that option, returns the
-   * only sheet with content, or else the only visible sheet that looks like a table. In other cases
-   * the user is asked.
+   * Returns the sheets that the user has chosen, by name. Without an option, returns the only sheet
+   * with content, or else the only visible sheet that looks like a table. In other cases the user
+   * is asked.
    *
    * @param grids all sheets by name
    */
-  static CellGrid choose(
+  static Map<String, CellGrid> choose(
       Map<String, CellGrid> grids, Set<String> hidden, ReadOptions options, ConsolePrompter console)
       throws IOException {
-    if (options.sheet != null) {
-      for (Map.Entry<String, CellGrid> sheet : grids.entrySet()) {
-        if (sheet.getKey().strip().equalsIgnoreCase(options.sheet.strip())) {
-          return grids.getOrDefault(options.sheet, sheet.getValue());
-        }
+    if (!options.sheets.isEmpty()) {
+      if (options.readsAllSheets) {
+        throw console.error("Give either --sheet or --all-sheets");
       }
-      throw console.error(
-          "There is no sheet "
-              + Printable.quoted(options.sheet)
-              + ". The sheets are "
-              + formatNames(grids.keySet()));
+      Map<String, CellGrid> named = new LinkedHashMap<>();
+      for (String given : options.sheets) {
+        String name = grids.containsKey(given) ? given : findName(given, grids.keySet(), console);
+        named.put(name, grids.get(name));
+      }
+      return named;
     }
     List<Sheet> sheets = new ArrayList<>();
     for (Map.Entry<String, CellGrid> grid : grids.entrySet()) {
@@ -97,28 +122,34 @@ final class SheetChooser {
     if (sheets.isEmpty()) {
       throw console.error("All sheets of the workbook are empty");
     }
+    List<Sheet> tables =
+        sheets.stream()
+            .filter(sheet -> !sheet.isHidden() && (options.guessesNothing || !sheet.isNotes()))
+            .toList();
+    if (options.readsAllSheets && !tables.isEmpty()) {
+      sheets.stream()
+          .filter(sheet -> !tables.contains(sheet))
+          .forEach(
+              sheet ->
+                  console.note(
+                      "Skipped the sheet "
+                          + Printable.quoted(sheet.name())
+                          + (sheet.isHidden() ? ", which is hidden" : " as notes")));
+      return gridsOf(tables);
+    }
     sheets.sort(
         Comparator.comparingInt(Sheet::likelihood)
             .reversed()
             .thenComparing(sheet -> NAME_OF_NOTES.matcher(sheet.name()).matches()));
     Sheet best = sheets.get(0);
     if (sheets.size() == 1) {
-      return best.grid();
+      return gridsOf(List.of(best));
     }
     if (options.guessesNothing
         || best.isHidden()
         || !best.isTable()
         || best.likelihood() == sheets.get(1).likelihood()) {
-      return console.ask(
-          "The workbook has several sheets",
-          sheets.stream()
-              .map(
-                  sheet ->
-                      new ConsolePrompter.Choice<>(
-                          "begins with " + sheet.rows().get(0).describe(),
-                          "--sheet " + Printable.shellWord(sheet.name()),
-                          sheet.grid()))
-              .toList());
+      return ask(sheets, tables, console);
     }
     console.note(
         "The sheet "
@@ -126,7 +157,52 @@ final class SheetChooser {
             + " is read, and not "
             + formatNames(sheets.stream().skip(1).map(Sheet::name).toList())
             + ". Use --sheet to change that");
-    return best.grid();
+    return gridsOf(List.of(best));
+  }
+
+  private static Map<String, CellGrid> ask(
+      List<Sheet> sheets, List<Sheet> tables, ConsolePrompter console) {
+    List<Choice<Map<String, CellGrid>>> choices = new ArrayList<>();
+    for (Sheet sheet : sheets) {
+      boolean isLikeFirst = !choices.isEmpty() && sheet.beginsLike(sheets.get(0));
+      choices.add(
+          new Choice<>(
+              isLikeFirst ? "begins alike" : "begins with " + sheet.rows().get(0).describe(),
+              "--sheet " + Printable.shellWord(sheet.name()),
+              gridsOf(List.of(sheet))));
+    }
+    if (tables.size() > 1
+        && tables.stream().allMatch(sheet -> sheet.sharesHeadingsWith(tables.get(0)))) {
+      choices.add(
+          1,
+          new Choice<>(
+              "the rows of " + tables.size() + " sheets in one table",
+              "--all-sheets",
+              gridsOf(tables)));
+    }
+    return console.ask("The workbook has several sheets", choices);
+  }
+
+  private static String findName(String given, Set<String> names, ConsolePrompter console) {
+    return names.stream()
+        .filter(
+            name ->
+                name.strip().equalsIgnoreCase(given.strip())
+                    || Printable.escaped(name).equals(given))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                console.error(
+                    "There is no sheet "
+                        + Printable.quoted(given)
+                        + ". The sheets are "
+                        + formatNames(names)));
+  }
+
+  private static Map<String, CellGrid> gridsOf(List<Sheet> sheets) {
+    Map<String, CellGrid> grids = new LinkedHashMap<>();
+    sheets.forEach(sheet -> grids.put(sheet.name(), sheet.grid()));
+    return grids;
   }
 
   private static String formatNames(Collection<String> names) {

@@ -37,7 +37,8 @@ public final class XlsGrid implements CellGrid {
     this.countsFrom1904 = sheet.getWorkbook().getInternalWorkbook().isUsing1904DateWindowing();
   }
 
-  public static CellGrid open(InputFile file, ReadOptions options) throws IOException {
+  /** Returns the sheets to import, by name. */
+  public static Map<String, CellGrid> open(InputFile file, ReadOptions options) throws IOException {
     Map<String, CellGrid> sheets = new LinkedHashMap<>();
     Set<String> hidden = new HashSet<>();
     try (InputStream in = file.open();

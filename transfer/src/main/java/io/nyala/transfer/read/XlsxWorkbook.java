@@ -67,8 +67,8 @@ public final class XlsxWorkbook implements Closeable {
     }
   }
 
-  /** Returns the sheet to import. */
-  public CellGrid chooseSheet(ReadOptions options) throws IOException {
+  /** Returns the sheets to import, by name. */
+  public Map<String, CellGrid> chooseSheets(ReadOptions options) throws IOException {
     Map<String, CellGrid> sheets = new LinkedHashMap<>();
     Set<String> hidden = new HashSet<>();
     try {

@@ -86,6 +86,15 @@ class TransferMainTest {
   }
 
   @Test
+  void doesNotOfferOneLineOfOptionsThatWouldMisreadAnotherFile() throws IOException {
+    Path first = Files.writeString(directory.resolve("a.csv"), "a,b;c\n1,2;3\n");
+    Path second = Files.writeString(directory.resolve("b.csv"), "a\tc\n1\t3\n");
+    assertThat(run("import", first.toString(), second.toString(), "--dry-run")).isEqualTo(1);
+    assertThat(output.toString())
+        .contains("import these files separately", first + ":\n  --separator");
+  }
+
+  @Test
   void exportRefusesAnExistingFileBeforeItConnects() throws IOException {
     Path file = Files.writeString(directory.resolve("a.csv"), "old");
     assertThat(run("export", file.toString(), "--table", "t", "-u", "not a URL")).isEqualTo(1);

@@ -7,9 +7,11 @@ import io.nyala.cli.client.CommandException;
 import io.nyala.spi.catalog.Column;
 import io.nyala.transfer.ImportResult;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +72,15 @@ class TableLayoutTest {
       2024-01-31,Account fee,3 / 2024-02-01,Rent,500 => c1 c2 c3 2
       Ann,1990,2005 / Bob,1985,2001 => c1 c2 c3 2
       Vorname,Stadt / Anna,Berlin / Jan,Bonn => vorname stadt 2
+      Tier,Laut / Hund,Wau / Katze,Miau / Kuh,Muh => tier laut 3
+      Fruit / Apple / Pear / Plum => fruit 3
+      taste,look / ***,* / **,** / *,*** => taste look 3
+      word,meaning / a,x / b,y / notes,z => word meaning 3
+      id,amount / 1,10 / 2,20 / 3,30 / 4,60 => id amount 4
+      id,name,n / 1,a,5 / 2,b,7 / 3,,9 => id name n 3
+      grade,n / Good,12 / Poor,40 / Average,3 => grade n 3
+      item,n,,unit,rate / a,4,,kg,1.5 / b,9,,g,2.5 => item n unit rate 2
+      name,n / a,3.0 / b,-15.5 / c,19.1 / d,-3.2 / e,3.4000000000000004 / f,7 => name n 6
       alpha,beta / Ann,York / Bob,Hull => alpha beta 2
       name,n / a,1 / b,2 / c,3 => name n 3
       name,n / a,10 / b,20 / c,30 => name n 3
@@ -128,7 +139,17 @@ class TableLayoutTest {
       tree,height,, / Ash,tall,, / Elm,low,, / / site,town,staff,area / A,York,4,90 => --lines 1-4 => tree height 2
       Ann,York / Bob,Hull / Cy,York => --header-line 0 => c1 c2 3
       Ann,ann@x.org / Bob,bob.b@y.com => --header-line 0 => c1 c2 2
-      Ann,York / Bob,Hull / Cy,Bath => --header-line 1 => ann york 2
+      John Smith,York / Ann Lee,Hull / Bob Ray,Bath => --header-line 0 => c1 c2 3
+      T1,Net number, / T2,Net seen, / T3,Brand, / T4,Worn,Is it worn? / T5,Wet,Is it wet? / T6,Dry,Is it dry? => --header-line 0 => c1 c2 c3 6
+      text,n / Pay,1000 / Rent,-400 / Food,-20 / Net,580 => --extra-rows skip => text n 3
+      text,n / Pay,100.50 / Rent,-100.50 / ,0.00 => --extra-rows skip => text n 2
+      text,n / a,12 / b,40 / I alt,52 => --extra-rows skip => text n 2
+      text,n / a,12 / b,40 / c,3 / Average,18.33 => --extra-rows skip => text n 3
+      text,n / a,12 / b,40 / c,3 / Total (3 items),60 => --extra-rows skip => text n 3
+      a,b,c,d,e,n / x,y,z,u,v,12 / x,y,z,u,w,40 / x,y,z,u,Total,52 => --extra-rows skip => a b c d e n 2
+      name,town / Ann,York / Bob,Hull / Total,2 => --extra-rows skip => name town 2
+      item,n,,m,,unit,rate / a,4,,9,,kg,1.5 / ,,,,,g,2.5 / ,,,,,t,7.25 => --columns 1-4 => item n m 1
+      item,n,,unit,rate / a,4,,kg,1.5 / ,,,g,2.5 / ,,,t,7.25 => --columns 1-2 => item n 1
       Sales in May / 1,a,2.5 / 2,b,3.5 => --lines 2- --header-line 0 => c1 c2 c3 2
       product,1,2,3 / a,7,3,9 / b,4,4,1 => --header-line 1 => product 1 2 3 2
       """)
@@ -148,6 +169,7 @@ class TableLayoutTest {
           """
       item,n / bolt,4 / / Sites / site,staff / A,4 / B,6 => --lines 4- => site staff 2
       T / name,weight / ,kg / a,4 => --header-line 2 --header-rows 2 => name weight_kg 1
+      item,n,,unit,rate / a,4,,kg,1.5 / ,,,g,2.5 / ,,,t,7.25 => --columns 4- => unit rate 3
       x,y / a,1,2 / b,3,5 => --row-names => row_name x y 2
       id,n / 1,10 / 2,25 / Total,35 => --keep-line 4 => id n 3
       1,2 / ---,--- / 1,2 / 3,4 / Total,6 / , => --no-guess => 1 2 5
@@ -177,5 +199,48 @@ class TableLayoutTest {
     Path file = file(text + "z," + sum);
     assertThat(catchThrowableOfType(CommandException.class, () -> ImportResult.of(file)))
         .hasMessageContaining("line 30002 ('z | " + sum + "') may be a total");
+  }
+
+  /** Returns a statement of 20,000 gains and losses, with a total after each group. */
+  private Path statement(String total, int groupSize, int itemCount) throws IOException {
+    Random random = new Random(1);
+    StringBuilder text = new StringBuilder("day,text,amount");
+    long sum = 0;
+    for (int i = 1; i <= 20_000; i++) {
+      int cents = random.nextInt(180_000) - 90_000;
+      text.append("\n2024-01-02,item ")
+          .append(i % itemCount)
+          .append(',')
+          .append(BigDecimal.valueOf(cents, 2));
+      sum += cents;
+      if (i % groupSize == 0) {
+        text.append('\n').append(total).append(',').append(BigDecimal.valueOf(sum, 2));
+        sum = 0;
+      }
+    }
+    return file(text.toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        ",Saldo;20000",
+        "2024-01-31,Everything;20000",
+        "2024-01-31,Summe;18000",
+        ",;18000",
+        "2024-01-31,Total North;500"
+      })
+  void findsTheTotalsOfALongStatement(String total, int groupSize) throws IOException {
+    Path file = statement(total, groupSize, 997);
+    assertThat(catchThrowableOfType(CommandException.class, () -> ImportResult.of(file)))
+        .hasMessageEndingWith("--extra-rows skip");
+    assertThat(ImportResult.of(file, "--extra-rows", "skip").rows().size()).isEqualTo(20_000);
+  }
+
+  @Test
+  void aTotalAmongRepeatingCategoriesIsData() throws IOException {
+    assertThat(ImportResult.of(statement("2024-01-02,Total", 4, 4)).rows().size())
+        .isEqualTo(25_000);
   }
 }

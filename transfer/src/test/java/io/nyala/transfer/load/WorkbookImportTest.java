@@ -149,7 +149,11 @@ class WorkbookImportTest {
       }
       Path file = save(workbook);
       assertThatThrownBy(() -> ImportResult.of(file))
-          .hasMessageContainingAll("--sheet 'Old'", "--sheet 'New'");
+          .hasMessageContainingAll("--sheet 'Old'", "--sheet 'New'", "--all-sheets");
+      assertThat(ImportResult.of(file, "--all-sheets").rows())
+          .containsExactly("Old|2024-01-31", "New|2024-01-31");
+      assertThat(ImportResult.of(file, "--sheet", "New", "--sheet", "Old").rows())
+          .containsExactly("New|2024-01-31", "Old|2024-01-31");
       assertThat(ImportResult.of(file, "--sheet", "new").rows()).containsExactly("New|2024-01-31");
     }
   }

@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Collects the questions that a command cannot ask because it has no terminal, and reports them in
@@ -17,6 +18,11 @@ import java.util.Set;
  */
 final class OpenQuestions {
   private static final int MAX_LISTED_QUESTIONS = 100;
+
+  /** The options that would override what was rightly detected in another file. */
+  private static final Pattern FORM_OPTION =
+      Pattern.compile(
+          "--(\\S*lines?|columns|sheet|encoding|separator|(no-)?quotes?|escape|json-\\S+)");
 
   /** The option of the first answer, by the text of the question. */
   private final Map<String, String> questions = new LinkedHashMap<>();
@@ -84,7 +90,9 @@ final class OpenQuestions {
       lines.add(
           "Nothing was imported. Options apply to all files, so import these files separately. If"
               + " the first answers are right, add:");
-      optionsByFile.forEach((file, options) -> lines.add("  " + file + toCommandLine(options)));
+      // A name from an archive must not stand in a line that is pasted into a shell.
+      optionsByFile.forEach(
+          (file, options) -> lines.addAll(List.of(file.strip(), "  " + toCommandLine(options))));
     } else {
       lines.add(
           "Nothing was imported. If the first "
@@ -97,7 +105,7 @@ final class OpenQuestions {
 
   /**
    * Returns whether one list of options cannot serve all files. That is so if files need different
-   * values of one option, or if an option names lines that only some of the files should lose.
+   * values of one option, or if an option describes the form of only some of the files.
    */
   private boolean needsOptionsForEachFile() {
     Map<String, String> fileByOptionName = new HashMap<>();
@@ -108,14 +116,18 @@ final class OpenQuestions {
         if (earlierFile != null && !optionsByFile.get(earlierFile).contains(option)) {
           return true;
         }
-        if (name.matches("--\\S*lines?")
-            && files.stream()
-                .anyMatch(other -> !optionsByFile.getOrDefault(other, Set.of()).contains(option))) {
+        if (FORM_OPTION.matcher(name).matches()
+            && !files.stream().allMatch(other -> needs(other, option))) {
           return true;
         }
       }
     }
     return false;
+  }
+
+  private boolean needs(String filePrefix, String option) {
+    return optionsByFile.entrySet().stream()
+        .anyMatch(file -> filePrefix.startsWith(file.getKey()) && file.getValue().contains(option));
   }
 
   /** Joins options. A later choice of lines narrows an earlier one, and replaces it. */
