@@ -336,7 +336,7 @@ final class TotalFinder {
         .findFirst()
         .ifPresent(column -> itemsAboveTotals.add(new RowShape(above).text(column)));
     hasManySubtotals =
-        itemsAboveTotals.size() * 2 > Math.max(MAX_ORDINARY_TOTALS, ordinaryLabelCount);
+        itemsAboveTotals.size() * 2L > Math.max(MAX_ORDINARY_TOTALS, ordinaryLabelCount);
   }
 
   private void addData(RawRow row, Numbers numbers, Label label, boolean isSetOff) {
