@@ -28,6 +28,13 @@ public final class ColumnarWriter implements RowWriter {
   private static final long MAX_BATCH_BYTES = 8 << 20;
   private static final long WRITER_FLUSH_THRESHOLD_BYTES = 96 << 20;
 
+  /**
+   * The file of an import is read once and in full. It gets light compression, and small stripes,
+   * because the writer holds a stripe in memory.
+   */
+  private static final Map<String, String> UPLOAD_PROPERTIES =
+      Map.of("orc.compression.zstd.level", "1", "orc.stripe.size", Integer.toString(16 << 20));
+
   private final List<Column> columns;
   private final FileWriter writer;
   private final List<@Nullable Object[]> batch = new ArrayList<>();
@@ -59,10 +66,21 @@ public final class ColumnarWriter implements RowWriter {
         columns,
         (storage, write, path) ->
             OrcFileWriter.createForUpload(
-                storage.fileSystem(), storage.hadoop(), storage.config(), write, path));
+                storage.fileSystem(), storage.hadoop(), storage.config(), write, path),
+        UPLOAD_PROPERTIES);
   }
 
   ColumnarWriter(Path file, TransferFormat format, List<Column> columns, FileCreator creator)
+      throws IOException {
+    this(file, format, columns, creator, Map.of(OutputCompression.AVRO_CODEC, "deflate"));
+  }
+
+  private ColumnarWriter(
+      Path file,
+      TransferFormat format,
+      List<Column> columns,
+      FileCreator creator,
+      Map<String, String> properties)
       throws IOException {
     this.columns = columns;
     LocalStorage storage = LocalStorage.create();
@@ -73,7 +91,7 @@ public final class ColumnarWriter implements RowWriter {
             "",
             LocalStorage.storageFormat(format),
             withLowerCaseNames(columns),
-            Map.of(OutputCompression.AVRO_CODEC, "deflate"));
+            properties);
     org.apache.hadoop.fs.Path path = new org.apache.hadoop.fs.Path(LocalStorage.location(file));
     this.writer = creator.create(storage, write, path);
   }

@@ -46,8 +46,30 @@ public final class GridTable implements CellTable {
   /** The lines below the header that are not data, in ascending order. */
   private long[] extraLines = {};
 
+  /** Gets the rows below the header during the first pass; null afterwards. */
+  private @Nullable Consumer<RawRow> earlyVisitor;
+
+  /**
+   * The number of fields of each row that the early visitor got; -1 if they may not be the data.
+   */
+  private int earlyFieldCount = -1;
+
   /** Reads the file and decides which rows are data. May ask the user. */
   public GridTable(CellGrid grid, ReadOptions options, ConsolePrompter console) throws IOException {
+    this(grid, options, console, null);
+  }
+
+  /**
+   * Also passes the rows below the header to a visitor while they are examined. That saves a call
+   * of {@link #read} if {@link #hasVisitedData} confirms that all of them are data.
+   */
+  public GridTable(
+      CellGrid grid,
+      ReadOptions options,
+      ConsolePrompter console,
+      @Nullable Consumer<RawRow> earlyVisitor)
+      throws IOException {
+    this.earlyVisitor = earlyVisitor;
     LineRange columns = options.layout.columns;
     this.grid = columns == null ? grid : GridColumns.of(grid, columns);
     this.options = options;
@@ -56,6 +78,7 @@ public final class GridTable implements CellTable {
         new TableBounds(options.layout.lines, options.headerLine, options.layout.headerRows);
     boolean isSettled = false;
     while (!isSettled) {
+      earlyFieldCount = -1;
       isSettled = findHeader() && findColumns() && findExtraRows();
     }
     this.headings = chooseHeadings();
@@ -213,9 +236,32 @@ public final class GridTable implements CellTable {
 
   private ExtraRowRules examine(ExtraRowRules.Table table, boolean sumsAllRows) throws IOException {
     ExtraRowRules rules = new ExtraRowRules(table, sumsAllRows, options.layout.keptLines);
-    readLines(firstBodyLine(), rules::add);
+    Consumer<RawRow> visitor = earlyVisitor;
+    earlyVisitor = null;
+    readLines(firstBodyLine(), visitor == null ? rules::add : visitEarly(rules, visitor));
     rules.finish();
     return rules;
+  }
+
+  private Predicate<RawRow> visitEarly(ExtraRowRules rules, Consumer<RawRow> visitor) {
+    earlyFieldCount = 0;
+    return row -> {
+      int count = row.cells().size();
+      boolean goesOn = rules.add(row);
+      earlyFieldCount = goesOn && (earlyFieldCount == 0 || earlyFieldCount == count) ? count : -1;
+      if (earlyFieldCount > 0) {
+        visitor.accept(row);
+      }
+      return goesOn;
+    };
+  }
+
+  /** Returns whether the constructor's visitor got exactly the rows that {@link #read} passes. */
+  public boolean hasVisitedData() {
+    return earlyFieldCount > 0
+        && (header.isEmpty() || earlyFieldCount == headings.size())
+        && extraLines.length == 0
+        && grid.hasFixedFieldCount();
   }
 
   private TableBounds askForTable(List<NextTable> tables) {

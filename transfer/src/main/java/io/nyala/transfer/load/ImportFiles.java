@@ -95,7 +95,7 @@ public final class ImportFiles implements Closeable {
     switch (format) {
       case CSV, TSV -> {
         CsvGrid grid = new CsvGrid(file, format, options);
-        addGrid(grid, grid.options(), console);
+        files.add(SchemalessFile.ofCsv(grid, grid.options(), console));
       }
       case JSON, JSONL ->
           files.add(new SchemalessFile(openJson(file, format, options), options, console));

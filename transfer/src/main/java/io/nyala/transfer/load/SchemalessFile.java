@@ -5,8 +5,10 @@ import io.nyala.cli.client.Printable;
 import io.nyala.spi.type.DataType;
 import io.nyala.transfer.columnar.RowBatcher;
 import io.nyala.transfer.detect.TableProfile;
+import io.nyala.transfer.layout.GridTable;
 import io.nyala.transfer.plain.PlainCell;
 import io.nyala.transfer.plain.PlainConverter;
+import io.nyala.transfer.read.CellGrid;
 import io.nyala.transfer.read.CellTable;
 import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.read.ReadOptions;
@@ -43,12 +45,41 @@ final class SchemalessFile implements IncomingFile {
    * types.
    */
   SchemalessFile(CellTable table, ReadOptions options, ConsolePrompter console) throws IOException {
+    this(table, profileOf(table, options, console), options, console);
+  }
+
+  /** Opens a CSV file. Mostly, one pass finds both its data rows and their types. */
+  static SchemalessFile ofCsv(CellGrid grid, ReadOptions options, ConsolePrompter console)
+      throws IOException {
+    // Options for single columns need the headings, which are known only after that pass.
+    if (!options.values.namedColumns().isEmpty()) {
+      return new SchemalessFile(new GridTable(grid, options, console), options, console);
+    }
+    TableProfile profile =
+        new TableProfile(options, index -> options.values.rulesFor(name -> false), console);
+    GridTable table = new GridTable(grid, options, console, profile::add);
+    return new SchemalessFile(
+        table,
+        table.hasVisitedData() ? profile : profileOf(table, options, console),
+        options,
+        console);
+  }
+
+  private static TableProfile profileOf(
+      CellTable table, ReadOptions options, ConsolePrompter console) throws IOException {
+    TableProfile profile =
+        new TableProfile(options, index -> rulesOf(table, index, options), console);
+    table.read(profile::add);
+    return profile;
+  }
+
+  private SchemalessFile(
+      CellTable table, TableProfile profile, ReadOptions options, ConsolePrompter console) {
     this.table = table;
     this.isHiveText = options.isHiveText;
     this.console = console;
     this.recordedTypes = options.recordedTypes;
-    this.profile = new TableProfile(options, index -> rulesOf(table, index, options), console);
-    table.read(profile::add);
+    this.profile = profile;
     List<String> headings = new ArrayList<>(table.headings());
     boolean hasHeader = !headings.isEmpty();
     headings.addAll(Collections.nCopies(Math.max(0, profile.columnCount() - headings.size()), ""));

@@ -184,6 +184,10 @@ final class CsvTokenizer {
         at = next + 1;
         continue;
       }
+      if (isLineBreak(data[next]) && !allowsSpacesBeforeQuotes) {
+        addField(at, next);
+        return next;
+      }
       int opening = allowsSpacesBeforeQuotes ? skipSpaces(at) : at;
       at =
           isAt(opening, quote)

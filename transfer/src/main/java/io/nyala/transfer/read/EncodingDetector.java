@@ -91,7 +91,11 @@ public final class EncodingDetector {
   }
 
   private static boolean isValid(InputFile file, Charset encoding) throws IOException {
-    return encoding.equals(UTF_8) ? isUtf8(file) : decode(file, encoding, unused -> {});
+    boolean isValid =
+        encoding.equals(file.validEncoding)
+            || (encoding.equals(UTF_8) ? isUtf8(file) : decode(file, encoding, unused -> {}));
+    file.validEncoding = isValid ? encoding : file.validEncoding;
+    return isValid;
   }
 
   /** Checks the bytes without decoding them, which is several times as fast. */

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** A file to import, after any compression has been removed. It can be opened several times. */
 public final class InputFile {
@@ -19,6 +20,9 @@ public final class InputFile {
   private final String name;
   private final ConsolePrompter console;
   private final byte[] firstBytes;
+
+  /** An encoding in which the whole file is known to be valid; null if none has been checked. */
+  @Nullable Charset validEncoding;
 
   /**
    * Reads the beginning of the file.

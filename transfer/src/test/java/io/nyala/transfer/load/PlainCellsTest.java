@@ -220,9 +220,15 @@ class PlainCellsTest {
           () -> {
             CellGrid grid =
                 new CsvGrid(new InputFile(path, "a.csv", console), TransferFormat.CSV, options);
-            GridTable rows =
-                new GridTable(usesGeneralRules ? new CopiedCells(grid) : grid, options, console);
-            files.sources().add(new SchemalessFile(rows, options, console));
+            files
+                .sources()
+                .add(
+                    usesGeneralRules
+                        ? new SchemalessFile(
+                            new GridTable(new CopiedCells(grid), options, console),
+                            options,
+                            console)
+                        : SchemalessFile.ofCsv(grid, options, console));
             ImportPlan plan =
                 new ImportPlan(files, table, new ImportPlan.ColumnChoices(Map.of(), Set.of()));
             results.add(plan.columns().toString());
