@@ -327,15 +327,6 @@ final class HeaderFinder {
               + " to change that");
       return untitledChoice(row).value();
     }
-    if (verdict == Verdict.UNDECIDED
-        && (above.isEmpty() || row.followsBlank())
-        && laterHeader == null) {
-      console.note(
-          "The column names are taken from "
-              + row.raw.describe()
-              + ". Use --header-line 0 if that row is data");
-      return bounds.withHeader(row.line(), 1);
-    }
     boolean mayBeHeader = verdict == Verdict.PROBABLY_HEADER || verdict == Verdict.UNDECIDED;
     List<Choice<TableBounds>> choices = new ArrayList<>();
     if (laterHeader != null) {

@@ -72,8 +72,6 @@ class TableLayoutTest {
       2024-01-31,Account fee,3 / 2024-02-01,Rent,500 => c1 c2 c3 2
       Ann,1990,2005 / Bob,1985,2001 => c1 c2 c3 2
       Vorname,Stadt / Anna,Berlin / Jan,Bonn => vorname stadt 2
-      Tier,Laut / Hund,Wau / Katze,Miau / Kuh,Muh => tier laut 3
-      Fruit / Apple / Pear / Plum => fruit 3
       taste,look / ***,* / **,** / *,*** => taste look 3
       word,meaning / a,x / b,y / notes,z => word meaning 3
       id,amount / 1,10 / 2,20 / 3,30 / 4,60 => id amount 4
@@ -137,6 +135,9 @@ class TableLayoutTest {
       a,b,n / x,y,2 / p,q,9 / / gate,opened, / N,2020-01-31, => --lines 1-4 => a b n 2
       a,b / 1,2 / 3,9 / c,d / 5,6 / 7,8 => --lines 1-3 => a b 2
       tree,height,, / Ash,tall,, / Elm,low,, / / site,town,staff,area / A,York,4,90 => --lines 1-4 => tree height 2
+      Tier,Laut / Hund,Wau / Katze,Miau / Kuh,Muh => --header-line 1 => tier laut 3
+      Ann,York / Bob,Hull / Cy,Bath => --header-line 1 => ann york 2
+      Fruit / Apple / Pear / Plum => --header-line 1 => fruit 3
       Ann,York / Bob,Hull / Cy,York => --header-line 0 => c1 c2 3
       Ann,ann@x.org / Bob,bob.b@y.com => --header-line 0 => c1 c2 2
       John Smith,York / Ann Lee,Hull / Bob Ray,Bath => --header-line 0 => c1 c2 3
