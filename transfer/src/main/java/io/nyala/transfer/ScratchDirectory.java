@@ -39,12 +39,24 @@ public final class ScratchDirectory implements Closeable {
     return path.resolve("file-" + fileCount++);
   }
 
+  public long usableBytes() {
+    return path.toFile().getUsableSpace();
+  }
+
+  /**
+   * Tries several times, because the program goes on creating files while the shutdown hook runs.
+   */
   private void delete() {
-    File[] files = path.toFile().listFiles();
-    for (File file : files == null ? new File[0] : files) {
-      file.delete();
+    File directory = path.toFile();
+    for (int attempt = 0; attempt < 100 && !directory.delete(); attempt++) {
+      File[] files = directory.listFiles();
+      if (files == null) {
+        return;
+      }
+      for (File file : files) {
+        file.delete();
+      }
     }
-    path.toFile().delete();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.nyala.transfer.archive;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.cli.client.Printable;
 import java.io.Closeable;
@@ -11,9 +12,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
@@ -26,7 +30,7 @@ import org.apache.commons.compress.archivers.zip.ZipMethod;
 /**
  * An open zip or tar archive.
  *
- * @param members the regular files, without directories and links
+ * @param members the regular files and hard links, without directories and symbolic links
  */
 record Archive(List<Member> members, Closeable file) implements Closeable {
   private static final int TAR_BLOCK_BYTES = 512;
@@ -70,6 +74,11 @@ record Archive(List<Member> members, Closeable file) implements Closeable {
       // The list of members stands at the end of the file.
       throw new IOException("it ends too early, or its list of files is damaged", e);
     }
+    // Only the list of the last archive is found, so the files of the others would be lost.
+    if (zip.getFirstLocalFileHeaderOffset() > 0) {
+      zip.close();
+      throw joinedArchivesError(console);
+    }
     return new Archive(
         Collections.list(zip.getEntries()).stream()
             .filter(entry -> !entry.isDirectory() && !entry.isUnixSymlink())
@@ -100,21 +109,47 @@ record Archive(List<Member> members, Closeable file) implements Closeable {
     }
   }
 
-  static Archive openTar(Path path) throws IOException {
+  static Archive openTar(Path path, ConsolePrompter console) throws IOException {
     // Only the final block of zeros shows that no members were cut off.
-    try (InputStream in = Files.newInputStream(path)) {
-      in.skipNBytes(Files.size(path) - TAR_BLOCK_BYTES);
-      if (!Arrays.equals(in.readAllBytes(), new byte[TAR_BLOCK_BYTES])) {
-        throw new EOFException();
-      }
+    if (!hasOnlyZerosFrom(path, Math.max(0, Files.size(path) - TAR_BLOCK_BYTES))) {
+      throw new EOFException();
     }
     TarFile tar = new TarFile(path, UTF_8.name());
-    return new Archive(
-        tar.getEntries().stream()
-            .filter(entry -> entry.isFile() && !entry.isSymbolicLink() && !entry.isLink())
-            .map(entry -> new Member(entry.getName(), entry.getRealSize(), copier(tar, entry)))
-            .toList(),
-        tar);
+    List<Member> members = new ArrayList<>();
+    Map<String, TarArchiveEntry> filesByName = new HashMap<>();
+    long end = 0;
+    for (TarArchiveEntry entry : tar.getEntries()) {
+      end = entry.getDataOffset() + entry.getSize();
+      TarArchiveEntry data = entry.isLink() ? filesByName.get(entry.getLinkName()) : entry;
+      if (data != null && data.isFile() && !data.isSymbolicLink()) {
+        filesByName.put(entry.getName(), data);
+        members.add(new Member(entry.getName(), data.getRealSize(), copier(tar, data)));
+      }
+    }
+    if (!hasOnlyZerosFrom(path, Math.min(end + TAR_BLOCK_BYTES, Files.size(path)))) {
+      tar.close();
+      throw joinedArchivesError(console);
+    }
+    return new Archive(members, tar);
+  }
+
+  private static boolean hasOnlyZerosFrom(Path path, long position) throws IOException {
+    byte[] zeros = new byte[1 << 16];
+    byte[] block = new byte[zeros.length];
+    try (InputStream in = Files.newInputStream(path)) {
+      in.skipNBytes(position);
+      for (int count = in.read(block); count >= 0; count = in.read(block)) {
+        if (!Arrays.equals(block, 0, count, zeros, 0, count)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private static CommandException joinedArchivesError(ConsolePrompter console) {
+    return console.error(
+        "The file has data outside its archive, perhaps because several archives were joined. Import each archive by itself");
   }
 
   private static Content copier(TarFile tar, TarArchiveEntry entry) {

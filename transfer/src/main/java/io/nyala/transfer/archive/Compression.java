@@ -4,7 +4,6 @@ import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -51,18 +50,43 @@ enum Compression {
         .findFirst();
   }
 
-  /** Unpacks all streams of a file. Fails if the last one is incomplete or other bytes follow. */
-  void unpack(InputStream file, OutputStream out) throws IOException {
+  /**
+   * Returns the content of all streams of a file, and closes the file with it. Reading fails if the
+   * last stream is incomplete or other bytes follow.
+   */
+  InputStream open(InputStream file) {
     BufferedInputStream in = new BufferedInputStream(file, BUFFER_BYTES);
-    do {
-      if (this == DEFLATE) {
-        inflate(in, out);
-      } else {
-        try (InputStream stream = openStream(CloseShieldInputStream.wrap(in))) {
-          stream.transferTo(out);
+    return new InputStream() {
+      private InputStream stream = InputStream.nullInputStream();
+
+      @Override
+      public int read() throws IOException {
+        byte[] one = new byte[1];
+        return readNBytes(one, 0, 1) == 1 ? one[0] & 0xFF : -1;
+      }
+
+      @Override
+      public int read(byte[] target, int offset, int length) throws IOException {
+        int count = stream.read(target, offset, length);
+        while (count < 0) {
+          stream.close();
+          stream = InputStream.nullInputStream();
+          if (!skipPadding(in)) {
+            return -1;
+          }
+          stream = openStream(CloseShieldInputStream.wrap(in));
+          count = stream.read(target, offset, length);
+        }
+        return count;
+      }
+
+      @Override
+      public void close() throws IOException {
+        try (in) {
+          stream.close();
         }
       }
-    } while (skipPadding(in));
+    };
   }
 
   private InputStream openStream(InputStream in) throws IOException {
@@ -70,31 +94,32 @@ enum Compression {
       case GZIP -> new GzipCompressorInputStream(in);
       case BZIP2 -> new BZip2CompressorInputStream(in);
       case XZ -> new XZInputStream(in, 1 << (MAX_WINDOW_BITS - 10));
-      default -> new ZstdInputStreamNoFinalizer(in).setLongMax(MAX_WINDOW_BITS);
+      case ZSTD -> new ZstdInputStreamNoFinalizer(in).setLongMax(MAX_WINDOW_BITS);
+      case DEFLATE -> inflate(in);
     };
   }
 
-  /** Unpacks one zlib stream, and leaves the input at the first byte after that stream. */
-  private static void inflate(BufferedInputStream file, OutputStream out) throws IOException {
-    Inflater inflater = new Inflater();
-    try (InputStream stream =
-        new InflaterInputStream(CloseShieldInputStream.wrap(file), inflater, BUFFER_BYTES) {
-          @Override
-          protected void fill() throws IOException {
-            file.mark(BUFFER_BYTES);
-            super.fill();
-          }
+  /** Opens one zlib stream. Closing it leaves the input at the first byte after that stream. */
+  private static InputStream inflate(InputStream file) {
+    return new InflaterInputStream(file, new Inflater(), BUFFER_BYTES) {
+      @Override
+      protected void fill() throws IOException {
+        file.mark(BUFFER_BYTES);
+        super.fill();
+      }
 
-          @Override
-          public void close() throws IOException {
+      @Override
+      public void close() throws IOException {
+        try {
+          if (inf.finished()) {
             file.reset();
-            file.skipNBytes(len - inflater.getRemaining());
+            file.skipNBytes(len - inf.getRemaining());
           }
-        }) {
-      stream.transferTo(out);
-    } finally {
-      inflater.end();
-    }
+        } finally {
+          inf.end();
+        }
+      }
+    };
   }
 
   /** Skips the zero bytes that fill a file's last block. Returns whether other bytes follow. */

@@ -6,6 +6,7 @@ import io.nyala.cli.client.Printable;
 import io.nyala.transfer.archive.Archive.Member;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +27,9 @@ final class MemberChooser {
       Pattern.compile(
           "(?i)(^|/)(read_?me|licen[cs]e|copying|notice)(\\.txt)?$"
               + "|\\.(md|rst|pdf|html?|docx?|rtf|png|jpe?g|gif|svg)$");
+
+  private static final Pattern INNER_ARCHIVE =
+      Pattern.compile("(?i)\\.(zip|tgz|tbz2?|txz|tar(\\.\\w+)?)$");
 
   private final List<String> patterns;
   private final boolean guessesNothing;
@@ -54,12 +58,21 @@ final class MemberChooser {
         unmatchedPatterns.remove(pattern);
       }
     }
-    if (!named.isEmpty() || files.size() == 1) {
-      return named.isEmpty() ? files : List.copyOf(named);
+    if (!named.isEmpty()) {
+      return List.copyOf(named);
     }
     List<Member> data =
-        files.stream().filter(member -> !DOCUMENTATION.matcher(member.name()).find()).toList();
-    if (data.size() == 1 && !guessesNothing) {
+        files.stream()
+            .filter(member -> files.size() == 1 || !DOCUMENTATION.matcher(member.name()).find())
+            .toList();
+    // If the user names files, then no other file is read, except an archive that may hold them.
+    boolean isObvious =
+        data.size() == 1
+            && (patterns.isEmpty() || INNER_ARCHIVE.matcher(data.get(0).name()).find());
+    if (isObvious && files.size() == 1) {
+      return files;
+    }
+    if (isObvious && !guessesNothing) {
       console.note(
           "Only "
               + names(data)
@@ -84,7 +97,7 @@ final class MemberChooser {
             .toList();
   }
 
-  private static List<Member> ask(List<Member> files, List<Member> data, ConsolePrompter console) {
+  private List<Member> ask(List<Member> files, List<Member> data, ConsolePrompter console) {
     List<ConsolePrompter.Choice<List<Member>>> choices = new ArrayList<>();
     data.stream()
         .sorted(Comparator.comparingLong(Member::size).reversed())
@@ -96,14 +109,36 @@ final class MemberChooser {
     String largest = choices.get(0).value().get(0).name();
     String sameKind = "*" + largest.replaceFirst("(?s)^.*?(\\.\\w+)?$", "$1");
     String all = matching(files, sameKind).size() > 1 ? sameKind : "*";
-    choices.add(choice(matching(files, all).size() + " files into one table", all, files));
-    return console.ask("The archive has " + files.size() + " files", choices);
+    if (files.size() > 1) {
+      choices.add(choice(matching(files, all).size() + " files into one table", all, files));
+    }
+    return console.ask(
+        "The archive has "
+            + Printable.countWithNoun(files.size(), "file")
+            + (patterns.isEmpty() ? "" : ", but none that --member names"),
+        choices);
   }
 
   private static ConsolePrompter.Choice<List<Member>> choice(
-      String meaning, String pattern, List<Member> files) {
+      String meaning, String name, List<Member> files) {
+    // A control character is printed as an escape sequence, which would not match when it is
+    // pasted.
+    String pattern = name.replaceAll("[\\p{Cc}\\p{Cf}]", "?");
     return new ConsolePrompter.Choice<>(
         meaning, "--member " + Printable.shellWord(pattern), matching(files, pattern));
+  }
+
+  /** An archive that was updated keeps the old version of a file beside the new one. */
+  static void requireDistinctNames(List<Member> members, ConsolePrompter console) {
+    Set<String> names = new HashSet<>();
+    for (Member member : members) {
+      if (!names.add(member.name())) {
+        throw console.error(
+            "The archive has several files with the name "
+                + Printable.quoted(member.name())
+                + ". Unpack it, and import the right one");
+      }
+    }
   }
 
   private static String names(List<Member> members) {

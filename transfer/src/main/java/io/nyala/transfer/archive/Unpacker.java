@@ -13,19 +13,23 @@ import io.nyala.transfer.archive.Archive.Member;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.commons.io.IOUtils;
 import org.apache.commons.io.output.ProxyOutputStream;
 import org.tukaani.xz.MemoryLimitException;
 
 /**
  * Turns a file into the plain files that it contains. Compression and archives are recognized by
  * their content, and unpacked once into the scratch directory, because an import reads each file
- * several times.
+ * several times. Text in a gzip file stays compressed if it is large or space is short; {@link
+ * #open} reads it.
  */
 public final class Unpacker {
   private static final int MAX_LAYERS = 4;
@@ -35,9 +39,20 @@ public final class Unpacker {
   /** Tables compress by a factor of 3 to 50. Files made to fill a disk reach 1,000 and more. */
   private static final int MAX_DEFAULT_RATIO = 200;
 
+  private static final long MAX_GZIP_COPY_BYTES = 256 << 20;
+
+  /**
+   * Matches the beginning of the formats that are read with random access: Parquet, ORC, Avro, xls.
+   */
+  private static final Pattern BINARY_TABLE =
+      Pattern.compile("(?s)(?=.*[\\x00-\\x08])(PAR1|ORC|Obj\\x01|\\xd0\\xcf\\x11\\xe0)");
+
   private final ScratchDirectory scratch;
   private final ArchiveOptions options;
   private final MemberChooser memberChooser;
+
+  /** The space that remains for unpacked copies of text in gzip files, which only save time. */
+  private long gzipCopyBytes;
 
   /**
    * A file on the disk.
@@ -49,6 +64,16 @@ public final class Unpacker {
   public record NamedFile(Path path, String name, ConsolePrompter console) {}
 
   public Unpacker(ScratchDirectory scratch, ArchiveOptions options, boolean guessesNothing) {
+    this(
+        scratch, options, guessesNothing, Math.min(MAX_GZIP_COPY_BYTES, scratch.usableBytes() / 4));
+  }
+
+  Unpacker(
+      ScratchDirectory scratch,
+      ArchiveOptions options,
+      boolean guessesNothing,
+      long gzipCopyBytes) {
+    this.gzipCopyBytes = gzipCopyBytes;
     this.scratch = scratch;
     this.options = options;
     this.memberChooser = new MemberChooser(options.members, guessesNothing);
@@ -71,6 +96,41 @@ public final class Unpacker {
     return run.plainFiles;
   }
 
+  /**
+   * Returns the content of a file that {@link #unpack} has returned, and closes the file with it.
+   */
+  public static InputStream open(InputStream file) throws IOException {
+    PushbackInputStream in = new PushbackInputStream(file, SIGNATURE_BYTES);
+    try {
+      String start = readStart(in);
+      in.unread(start.getBytes(ISO_8859_1));
+      return Compression.of(start, "").orElse(null) == Compression.GZIP
+          ? Compression.GZIP.open(in)
+          : in;
+    } catch (IOException e) {
+      in.close();
+      throw e;
+    }
+  }
+
+  private static String readStart(InputStream in) throws IOException {
+    return new String(in.readNBytes(SIGNATURE_BYTES), ISO_8859_1);
+  }
+
+  private static boolean isPacked(String start, String name) {
+    return Archive.isZip(start) || Archive.isTar(start) || Compression.of(start, name).isPresent();
+  }
+
+  /** Returns whether a gzip file holds text. Very short content is always unpacked. */
+  private static boolean holdsText(NamedFile gzip) throws IOException {
+    try (InputStream in = Compression.GZIP.open(Files.newInputStream(gzip.path()))) {
+      String start = readStart(in);
+      return start.length() == SIGNATURE_BYTES
+          && !isPacked(start, TransferFormat.withoutCompressionExtension(gzip.name()))
+          && !BINARY_TABLE.matcher(start).lookingAt();
+    }
+  }
+
   /** Fails if a value of {@code --member} matched nothing in all the unpacked files. */
   public void requireAllMembersFound() {
     memberChooser.requireAllPatternsMatched();
@@ -91,17 +151,21 @@ public final class Unpacker {
     void unpack(NamedFile file, int layer) throws IOException {
       String start;
       try (InputStream in = Files.newInputStream(file.path())) {
-        start = new String(in.readNBytes(SIGNATURE_BYTES), ISO_8859_1);
+        start = readStart(in);
       }
       Optional<Compression> compression =
           Archive.isTar(start) ? Optional.empty() : Compression.of(start, file.name());
-      if (compression.isEmpty() && !Archive.isZip(start) && !Archive.isTar(start)) {
+      if (!isPacked(start, file.name())) {
         plainFiles.add(file);
         return;
       }
       if (layer == MAX_LAYERS) {
         throw file.console()
             .error("The content is packed more than " + MAX_LAYERS + " times. Unpack it first");
+      }
+      if (layer == 0 && compression.orElse(null) == Compression.GZIP && holdsText(file)) {
+        plainFiles.add(checkGzipText(file));
+        return;
       }
       List<NamedFile> contents;
       if (compression.isPresent()) {
@@ -110,7 +174,7 @@ public final class Unpacker {
         try (Archive archive =
             Archive.isZip(start)
                 ? Archive.openZip(file.path(), file.console())
-                : Archive.openTar(file.path())) {
+                : Archive.openTar(file.path(), file.console())) {
           if (Archive.isZip(start) && isWorkbook(archive, file.console())) {
             checkWorkbook(archive, file.console(), layer);
             plainFiles.add(file);
@@ -127,12 +191,31 @@ public final class Unpacker {
       }
     }
 
+    /**
+     * Checks the whole file. Returns an unpacked copy if there is space for it, or else the file.
+     */
+    private NamedFile checkGzipText(NamedFile file) throws IOException {
+      ConsolePrompter console = file.console();
+      String name = TransferFormat.withoutCompressionExtension(file.name());
+      try (InputStream in =
+          Compression.GZIP.open(console.progress().openWithProgress("Unpacking", file.path()))) {
+        Path copy = save(out -> IOUtils.copyLarge(in, out, 0, gzipCopyBytes), console, 0);
+        if (in.transferTo(limited(OutputStream.nullOutputStream(), console, 0)) == 0) {
+          gzipCopyBytes -= Files.size(copy);
+          return new NamedFile(copy, name, console);
+        }
+        Files.delete(copy);
+        return new NamedFile(file.path(), name, console);
+      }
+    }
+
     private NamedFile decompress(NamedFile file, Compression compression, int layer)
         throws IOException {
       ConsolePrompter console = file.console();
-      try (InputStream in = console.progress().openWithProgress("Unpacking", file.path())) {
+      try (InputStream in =
+          compression.open(console.progress().openWithProgress("Unpacking", file.path()))) {
         return new NamedFile(
-            save(out -> compression.unpack(in, out), console, layer),
+            save(in::transferTo, console, layer),
             TransferFormat.withoutCompressionExtension(file.name()),
             console);
       } catch (MemoryLimitException | ZstdIOException e) {
@@ -150,6 +233,7 @@ public final class Unpacker {
     private List<NamedFile> extract(Archive archive, ConsolePrompter console, int layer)
         throws IOException {
       List<Member> members = memberChooser.choose(archive, console);
+      MemberChooser.requireDistinctNames(members, console);
       requireDeclaredSizeWithinLimit(members, console);
       List<NamedFile> files = new ArrayList<>();
       for (Member member : members) {

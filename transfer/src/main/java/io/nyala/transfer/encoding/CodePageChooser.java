@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,6 +31,23 @@ public final class CodePageChooser {
 
   /** The ISO code pages decode the bytes that they do not use as control characters. */
   private static final Pattern UNASSIGNED = Pattern.compile("[\\x80-\\x9f\\ufffd]");
+
+  /**
+   * No Western language has such a run of letters, but every word of another script becomes one.
+   */
+  private static final Pattern OTHER_SCRIPT = Pattern.compile("[\\p{L}&&\\P{ASCII}]{4}");
+
+  private static final Pattern WESTERN_TEXT =
+      Pattern.compile("[\\p{ASCII}\u00a0-\u017f\u2013-\u20ac]+");
+
+  /** The bytes of a code page hardly ever form such a word of UTF-8 by chance. */
+  private static final Pattern LONG_WORD =
+      Pattern.compile(
+          "[\\p{IsCyrillic}\\p{IsGreek}\\p{IsHebrew}\\p{IsArabic}]{4}"
+              + "|[\\p{IsHan}\\p{IsHangul}\\p{IsHiragana}\\p{IsKatakana}]{3}");
+
+  /** So few words may fit the Western code page by chance. */
+  private static final int FEW_WORDS = 3;
 
   private static final int MAX_CHOICES = 6;
   private static final int MIN_DETECTOR_BYTES = 12;
@@ -73,7 +91,9 @@ public final class CodePageChooser {
     }
 
     boolean needsNoEvidence() {
-      return isOrdinaryWestern && misspellings == 0;
+      return isOrdinaryWestern
+          && misspellings == 0
+          && !(words.size() <= FEW_WORDS && words.stream().allMatch(Spelling::isDoubtfulWestern));
     }
 
     /** Returns the faults of the words that the other reading spells differently. */
@@ -128,7 +148,11 @@ public final class CodePageChooser {
         readings.stream()
             .filter(other -> other.page != best.page && !isClearlyWorse(other, best))
             .toList();
-    if (mayGuess && isPlausible(best) && isPreferredByDetector(best, rivals)) {
+    Optional<String> utf8Word = findUtf8Word(best.page);
+    if (mayGuess
+        && utf8Word.isEmpty()
+        && isPlausible(best)
+        && isPreferredByDetector(best, rivals)) {
       console.note(
           "The file is not UTF-8 and is read as "
               + best.page.optionValue()
@@ -144,7 +168,14 @@ public final class CodePageChooser {
             .toList();
     int word = mostTellingWord(offered);
     return console.ask(
-        problem,
+        problem
+            + utf8Word
+                .map(
+                    text ->
+                        ". The file may mix encodings, because "
+                            + Printable.quoted(text)
+                            + " is valid UTF-8")
+                .orElse(""),
         offered.stream()
             .map(
                 reading ->
@@ -191,9 +222,16 @@ public final class CodePageChooser {
 
   private static boolean isClearlyWorse(Reading other, Reading best) {
     int lead = other.faults() - best.faults();
+    boolean hasFewWords = best.words.size() <= FEW_WORDS && !best.needsNoEvidence();
     // The letters with a caron are rare in Western text, and common umlauts on a Mac.
-    if (best.page != CodePage.WESTERN || best.words.stream().anyMatch(CARON.asPredicate())) {
+    if (best.page != CodePage.WESTERN
+        || best.words.stream().anyMatch(CARON.asPredicate())
+        || (hasFewWords && best.words.stream().anyMatch(Spelling::isDoubtfulWestern))) {
       return lead >= (best.page.isRare() ? 3 : 2) + best.disputedFaults(other) / 2;
+    }
+    if (hasFewWords && other.page.isRare() && !other.page.isMultiByte()) {
+      // That a code page is rare says too little about a few words.
+      lead--;
     }
     return lead > best.disputedFaults(other) / 8 || best.needsNoEvidence();
   }
@@ -206,12 +244,21 @@ public final class CodePageChooser {
       return characters >= 4 && 3L * best.faults() <= characters;
     }
     return 8L * best.misspellings <= characters
-        && (best.page == CodePage.WESTERN || 4 * best.foreignLetters <= words.size())
-        && words.stream().noneMatch(CodePageChooser::isWesternUtf8);
+        && (best.page == CodePage.WESTERN
+            ? best.words.stream().noneMatch(OTHER_SCRIPT.asPredicate())
+            : 4 * best.foreignLetters <= words.size());
   }
 
-  private static boolean isWesternUtf8(byte[] word) {
-    return new String(word, UTF_8).matches("[\\p{ASCII}\u00a0-\u017f\u2013-\u20ac]+");
+  /** Returns a word that is more likely UTF-8 than text in the code page. */
+  private Optional<String> findUtf8Word(CodePage page) {
+    return words.stream()
+        .filter(CodePageChooser::isUtf8)
+        .map(word -> new String(word, UTF_8))
+        .filter(
+            word ->
+                LONG_WORD.matcher(word).find()
+                    || (!page.isMultiByte() && WESTERN_TEXT.matcher(word).matches()))
+        .findFirst();
   }
 
   /**

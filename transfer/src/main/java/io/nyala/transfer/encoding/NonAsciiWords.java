@@ -2,6 +2,7 @@ package io.nyala.transfer.encoding;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.nyala.semantics.value.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,10 +13,12 @@ import java.util.Set;
 /**
  * The distinct words of a file that have bytes outside ASCII. Once the sample is full, a word is
  * added only if it has a byte that has not occurred before. Two code pages with one byte for each
- * character thus read the file alike if they read the sample alike.
+ * character thus read the file alike if they read the sample alike. Some later words that are valid
+ * UTF-8 are added too, because they show that a file mixes encodings.
  */
 final class NonAsciiWords {
   private static final int SAMPLE_BYTES = 8 << 10;
+  private static final int SAMPLE_BYTES_WITH_UTF8 = 10 << 10;
   private static final int MAX_WORD_BYTES = 256;
 
   /** Each word has one character for each byte. */
@@ -59,7 +62,9 @@ final class NonAsciiWords {
 
   private void endWord() {
     if (isWordNonAscii
-        && (hasWordNewByte || sampleLength < SAMPLE_BYTES)
+        && (hasWordNewByte
+            || sampleLength < SAMPLE_BYTES
+            || (sampleLength < SAMPLE_BYTES_WITH_UTF8 && Utf8.isWellFormed(word, 0, wordLength)))
         && words.add(new String(word, 0, wordLength, ISO_8859_1))) {
       sampleLength += wordLength;
     }

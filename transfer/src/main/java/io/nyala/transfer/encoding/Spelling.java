@@ -86,7 +86,8 @@ final class Spelling {
                   + ")(?!(?<=r)č(k|n|$)|(?<=^k)č$|čn[íěáéýoia])[čćřłńňŕĺľďţşğģņļķ](?!"
                   + VOWEL
                   + "|[rl])",
-              "(?<!" + VOWEL + ")[řŕ][rl]|č" + CONSONANT + "{1,2}es?$"),
+              "(?<=[aou])ä(s[kt]|c[aeyz]|$)",
+              "(?<!" + VOWEL + ")[řŕ][rl]|č(?!k)" + CONSONANT + "{1,2}es?$"),
           Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
 
   /**
@@ -99,8 +100,22 @@ final class Spelling {
               // languages
               + "(?:[\\p{ASCII}"
               + COMMON_SIGNS
-              + "µ]|(?<=[a-zA-Z])[%1$s]|[%1$s](?=[a-zA-Z])|^[àé]$)+"
+              + "µ]|(?<=[a-zA-Z]|[a-z]ä)[%1$s]|[%1$s](?=[a-zA-Z])|^[àé]$)+"
                   .formatted("äöüÄÖÜßéÉáÁíÍóÓúÚçÇâÂôÔëËîàåÅñÑ"));
+
+  /** Matches the words whose Western reading is as likely as that in another code page. */
+  private static final Pattern DOUBTFUL_WESTERN =
+      Pattern.compile(
+          String.join(
+              "|",
+              // ā and ī of Latvian, unless the word is spelled as only French is
+              "^(?!.*([qwxyéçÉ]|ch|eau|ou|[aou]î|^î)).*[âî]",
+              // í of the Mac, unless it stands where English, French, Italian or Irish have
+              // apostrophes
+              "(?i)^(?!([cdjlmnst]|.*(qu|ll)|un)’([aeiouyhéàâîôÉ].|[ày]$)|[do]’(?-i:[A-Z])|l’a$).*\\p{L}’(?!([sdmt]|ll|re|ve|clock)$)\\p{L}",
+              "^[^‘]*[a-rt-z]’$",
+              // ó of the Mac, ă of Romanian, ż of Polish, and the punctuation of Big5
+              "\\p{L}—|ã$|[¿¡]\\p{Ll}"));
 
   private final Map<String, UnicodeSet> alphabets = new HashMap<>();
 
@@ -121,6 +136,10 @@ final class Spelling {
 
   static boolean isOrdinaryWestern(List<String> words) {
     return words.stream().allMatch(word -> ORDINARY_WESTERN.matcher(word).matches());
+  }
+
+  static boolean isDoubtfulWestern(String word) {
+    return DOUBTFUL_WESTERN.matcher(word).find();
   }
 
   /**

@@ -39,7 +39,39 @@ final class JsonMetadata {
 
   private JsonMetadata() {}
 
-  static boolean isMetadata(JsonOutline member) {
+  /**
+   * Returns the members of an object that are not metadata. An array of objects with a name such as
+   * "fields" or "links" is metadata only if it can describe another member.
+   */
+  static List<JsonOutline> findData(JsonOutline object) {
+    List<JsonOutline> tables =
+        object.children().stream()
+            .filter(member -> !member.isScalar() && !isMetadata(member))
+            .toList();
+    return object.children().stream()
+        .filter(
+            member ->
+                !isMetadata(member)
+                    || (member.isArrayOf(Kind.OBJECT)
+                        && tables.stream().noneMatch(table -> mayDescribe(member, table))))
+        .toList();
+  }
+
+  private static boolean mayDescribe(JsonOutline description, JsonOutline table) {
+    List<String> names = columnNames(description);
+    if (names.isEmpty() || !table.isArrayOf(Kind.OBJECT)) {
+      return true;
+    }
+    JsonOutline row = table.children().get(0);
+    long matches =
+        Stream.concat(row.keys().stream(), members(row).map(JsonOutline::key))
+            .distinct()
+            .filter(names::contains)
+            .count();
+    return 2 * matches >= Math.min(names.size(), row.size());
+  }
+
+  private static boolean isMetadata(JsonOutline member) {
     String key = member.key();
     if (member.isEmpty()) {
       return member.kind() != Kind.ARRAY || !ROW_LISTS.matcher(key).matches();

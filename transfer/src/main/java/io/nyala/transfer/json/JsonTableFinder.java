@@ -128,8 +128,7 @@ final class JsonTableFinder {
     RowPath path = RowPath.ROOT;
     while (value.kind() == Kind.OBJECT && value.size() == value.children().size()) {
       List<JsonOutline> data =
-          value.children().stream()
-              .filter(member -> !JsonMetadata.isMetadata(member))
+          JsonMetadata.findData(value).stream()
               .filter(member -> !isGeoJson || !(member.isScalar() || member.key().equals("crs")))
               .toList();
       if (data.size() != 1) {
@@ -153,8 +152,8 @@ final class JsonTableFinder {
   private void collectTables(JsonOutline value, RowPath path, List<Table> tables) {
     tables.addAll(tablesAt(value, path));
     for (JsonOutline member :
-        value.kind() == Kind.OBJECT ? value.children() : List.<JsonOutline>of()) {
-      if (!JsonMetadata.isMetadata(member) && !member.key().equals("coordinates")) {
+        value.kind() == Kind.OBJECT ? JsonMetadata.findData(value) : List.<JsonOutline>of()) {
+      if (!member.key().equals("coordinates")) {
         collectTables(member, path.child(member.key()), tables);
       }
     }

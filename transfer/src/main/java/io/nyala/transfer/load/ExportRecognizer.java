@@ -123,7 +123,7 @@ final class ExportRecognizer {
       return options;
     }
     options.guessesNothing = true;
-    options.separator = csv.separator();
+    options.separator = String.valueOf(csv.separator());
     return options;
   }
 

@@ -1,6 +1,7 @@
 package io.nyala.transfer.read;
 
 import io.nyala.cli.client.Printable;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -52,6 +53,18 @@ public final class CsvCharacters implements CommandLine.ITypeConverter<Character
           "give one character other than a line break, a code such as '\\001', or the word tab or none");
     }
     return (char) character;
+  }
+
+  /** Reads the separator of an import, which may also consist of several signs. */
+  public static final class Separator implements CommandLine.ITypeConverter<String> {
+    @Override
+    public String convert(String text) {
+      boolean hasSeveralSigns =
+          text.matches("[\\p{P}\\p{S}&&[^\"\\\\]]{2,}")
+              && text.getBytes(StandardCharsets.UTF_8).length <= CsvDialect.MAX_SEPARATOR_BYTES
+              && !CODE.matcher(text).matches();
+      return hasSeveralSigns ? text : String.valueOf(new CsvCharacters().convert(text));
+    }
   }
 
   /** Returns the character as an argument for a shell. */

@@ -119,7 +119,7 @@ public final class CsvGrid implements CellGrid {
       for (CsvRow fields = rows.next(); fields != null; fields = rows.next()) {
         if (fields.lineCount() > 1
             && !isQuoteConfirmed
-            && SwallowedRows.isSuspect(fields, dialect.separator())) {
+            && SwallowedRows.isSuspect(fields, dialect.separatorText())) {
           throw file.fileConsole()
               .error(
                   SwallowedRows.describe(fields)

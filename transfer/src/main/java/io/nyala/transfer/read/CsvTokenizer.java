@@ -26,8 +26,8 @@ final class CsvTokenizer {
   private static final int BLOCK_BYTES = 1 << 16;
   private static final int BOUNDS_PER_ARRAY = 1 << 12;
 
-  /** The scan looks at most this far ahead: an escape character and a quote of three bytes each. */
-  private static final int LOOKAHEAD_BYTES = 8;
+  /** The scan looks at most this far ahead: an escape character of three bytes, and a separator. */
+  private static final int LOOKAHEAD_BYTES = 3 + CsvDialect.MAX_SEPARATOR_BYTES;
 
   private static final long LOW_BITS = 0x0101010101010101L;
   private static final long HIGH_BITS = LOW_BITS << 7;
@@ -89,7 +89,10 @@ final class CsvTokenizer {
   CsvTokenizer(CsvDialect dialect, InputStream in, long firstLine, boolean allowsOpenQuote) {
     this.in = in;
     this.line = firstLine;
-    this.separator = toBytes(dialect.separator());
+    this.separator =
+        dialect.separator() == CsvDialect.NONE
+            ? toBytes(CsvDialect.NONE)
+            : dialect.separatorText().getBytes(UTF_8);
     this.quote = toBytes(dialect.quote());
     this.escape = toBytes(dialect.escape() == dialect.quote() ? CsvDialect.NONE : dialect.escape());
     this.allowsSpacesBeforeQuotes = dialect.allowsSpacesBeforeQuotes();

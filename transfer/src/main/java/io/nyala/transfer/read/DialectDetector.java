@@ -6,6 +6,7 @@ import io.nyala.transfer.TransferFormat;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.util.BitSet;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -52,7 +53,7 @@ final class DialectDetector {
     CsvDialect dialect = dialectOf(chooseSeparator(format, declared));
     requireDistinctCharacters(dialect);
     if (dialect.separator() == HiveTextFormat.SEPARATOR || HiveTextFormat.hasNameOfHiveFile(file)) {
-      CsvDialect bare = new CsvDialect(dialect.separator(), NONE, dialect.escape(), false);
+      CsvDialect bare = new CsvDialect(dialect.separatorText(), NONE, dialect.escape(), false);
       if (HiveTextFormat.isHiveText(sample.parse(bare, SAMPLE_ROWS), file, options)) {
         return new Result(isQuotedHiveText(dialect) ? dialect : bare, true, isQuoteConfirmed);
       }
@@ -66,34 +67,33 @@ final class DialectDetector {
     return new Result(dialect, false, isQuoteConfirmed);
   }
 
-  private char chooseSeparator(TransferFormat format, @Nullable Character declared)
+  private String chooseSeparator(TransferFormat format, @Nullable Character declared)
       throws IOException {
     char expected = format == TransferFormat.TSV ? '\t' : ',';
     if (options.separator != null) {
       return options.separator;
     }
     if (declared != null || options.guessesNothing) {
-      return declared != null ? declared : expected;
+      return String.valueOf(declared != null ? declared : expected);
     }
     return new SeparatorDetector(sample, this::dialectToTry, console).detect(expected);
   }
 
   /** Quotes do not hide a Ctrl-A, because Hive writes them as text. */
-  private CsvDialect dialectToTry(char separator) {
+  private CsvDialect dialectToTry(String separator) {
     CsvDialect dialect = dialectOf(separator);
-    return separator == HiveTextFormat.SEPARATOR ? dialect.withQuote(NONE) : dialect;
+    return dialect.separator() == HiveTextFormat.SEPARATOR ? dialect.withQuote(NONE) : dialect;
   }
 
-  private CsvDialect dialectOf(char separator) {
+  private CsvDialect dialectOf(String separator) {
     char quote = options.hasNoQuotes ? NONE : options.quote != null ? options.quote : '"';
     char escape = options.escape != null ? options.escape : NONE;
-    if (separator == CsvCharacters.SPACES) {
+    if (separator.charAt(0) == CsvCharacters.SPACES) {
       return new CsvDialect(' ', quote, escape, true);
     }
-    String opening =
-        Pattern.quote(String.valueOf(separator)) + " +" + Pattern.quote(String.valueOf(quote));
+    String opening = Pattern.quote(separator) + " +" + Pattern.quote(String.valueOf(quote));
     boolean hasSpaces =
-        separator > ' '
+        separator.charAt(0) > ' '
             && sample.text().contains(" " + quote)
             && Pattern.compile(opening).matcher(sample.text()).find();
     return new CsvDialect(separator, quote, escape, hasSpaces);
@@ -127,14 +127,13 @@ final class DialectDetector {
         && !sample.text().contains("\\" + plain.separator())) {
       return plain;
     }
-    CsvDialect escaped =
-        new CsvDialect(plain.separator(), plain.quote(), '\\', plain.allowsSpacesBeforeQuotes());
+    CsvDialect escaped = plain.withEscape('\\');
     if (countFaults(escaped) >= countFaults(plain)) {
       return plain;
     }
-    if (hasEscapedLetter()) {
+    if (mayBeText(plain)) {
       return console.ask(
-          "A backslash seems to escape quotes or separators. It would then also turn \\n, \\r and \\t into line breaks and tabs",
+          "A backslash seems to escape quotes or separators. It would then also turn \\n, \\r and \\t into line breaks and tabs, and two backslashes into one",
           List.of(
               new ConsolePrompter.Choice<>("it escapes", "--escape '\\'", escaped),
               new ConsolePrompter.Choice<>("it is text", "--escape none", plain)));
@@ -151,21 +150,28 @@ final class DialectDetector {
         : parsed.irregularRowCount() + (findSwallowingRow(parsed) == null ? 0 : 1);
   }
 
-  /** Many programs escape only quotes, and write a path such as C:\temp as it is. */
-  private boolean hasEscapedLetter() throws IOException {
+  /**
+   * Returns whether the file has backslashes that may be text, and that escaping would change. Many
+   * programs escape only quotes, and write a path such as C:\temp or \\host\data as it is.
+   */
+  private boolean mayBeText(CsvDialect dialect) throws IOException {
+    BitSet escaped = new BitSet();
     try (BufferedReader text = file.openText(encoding)) {
       char[] block = new char[1 << 16];
       boolean isEscaped = false;
       for (int count = text.read(block); count >= 0; count = text.read(block)) {
         for (int i = 0; i < count; i++) {
-          if (isEscaped && "nrt".indexOf(block[i]) >= 0) {
-            return true;
+          if (isEscaped) {
+            escaped.set(block[i]);
           }
           isEscaped = !isEscaped && block[i] == '\\';
         }
       }
     }
-    return false;
+    String needingEscapes = "\\\r\n'N" + dialect.quote() + dialect.separator();
+    boolean hasLoneBackslash = escaped.stream().anyMatch(c -> needingEscapes.indexOf(c) < 0);
+    return "nrt".chars().anyMatch(escaped::get)
+        || (hasLoneBackslash && (escaped.get('\\') || escaped.get(dialect.separator())));
   }
 
   private CsvDialect detectQuote(CsvDialect dialect) throws IOException {
@@ -199,7 +205,8 @@ final class DialectDetector {
     return parsed.rows().stream()
         .filter(
             row ->
-                row.lineCount() > 1 && SwallowedRows.isSuspect(row, parsed.dialect().separator()))
+                row.lineCount() > 1
+                    && SwallowedRows.isSuspect(row, parsed.dialect().separatorText()))
         .findFirst()
         .orElse(null);
   }
@@ -216,7 +223,7 @@ final class DialectDetector {
     CsvDialect dialect = plain.dialect();
     CsvDialect single =
         new CsvDialect(
-            dialect.separator(),
+            dialect.separatorText(),
             '\'',
             dialect.escape(),
             dialect.separator() > ' ' || dialect.hasAlignedColumns());
@@ -226,6 +233,7 @@ final class DialectDetector {
     // Spreadsheets put a single apostrophe before codes, which would seem to quote two lines.
     if (parsed.hasSyntaxError()
         || parsed.rows().stream().anyMatch(row -> row.lineCount() > 1)
+        || parsed.irregularRowCount() > plain.irregularRowCount()
         || !(isBetter || parsed.hasQuotedColumn())) {
       return dialect;
     }

@@ -53,7 +53,7 @@ public final class ExportedCsv {
       InputFile file, TransferFormat format, ReadOptions options) throws IOException {
     Set<Character> separators = new LinkedHashSet<>();
     if (options.separator != null) {
-      separators.add(options.separator);
+      separators.add(options.separator.charAt(0));
     } else {
       separators.add(format == TransferFormat.TSV ? '\t' : ',');
       separators.addAll(SEPARATORS);

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 public final class HiveTextFormat {
   static final char SEPARATOR = '\001';
 
-  private static final Pattern FILE_NAME = Pattern.compile("(.*/)?\\d{6}_\\d+(_copy_\\d+)?");
+  private static final Pattern FILE_NAME = Pattern.compile("(.*/)?0\\d{5}_\\d+(_copy_\\d+)?");
 
   private HiveTextFormat() {}
 

@@ -2,6 +2,7 @@ package io.nyala.transfer.read;
 
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.transfer.TransferFormat;
+import io.nyala.transfer.archive.Unpacker;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -11,7 +12,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** A file to import, after any compression has been removed. It can be opened several times. */
+/** A file to import, as {@link Unpacker} returns it. It can be opened several times. */
 public final class InputFile {
   private static final int HEAD_BYTES = 4096;
   private static final int BUFFER_BYTES = 1 << 16;
@@ -59,7 +60,7 @@ public final class InputFile {
   /** Opens a stream of the content. */
   InputStream open() throws IOException {
     return new BufferedInputStream(
-        console.progress().openWithProgress("Reading", path), BUFFER_BYTES);
+        Unpacker.open(console.progress().openWithProgress("Reading", path)), BUFFER_BYTES);
   }
 
   /**
@@ -80,7 +81,7 @@ public final class InputFile {
     }
   }
 
-  /** Returns the file with the content, for readers that need random access. */
+  /** Returns the file of a binary format, for readers that need random access. */
   public Path uncompressedFile() {
     return path;
   }

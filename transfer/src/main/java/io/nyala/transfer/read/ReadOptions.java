@@ -63,10 +63,10 @@ public final class ReadOptions implements Cloneable {
   @Option(
       names = "--separator",
       paramLabel = "<character>",
-      converter = CsvCharacters.class,
+      converter = CsvCharacters.Separator.class,
       description =
-          "Separator of CSV fields: a character, a code such as '\\001', tab, spaces (any run of them), or none for a single column.")
-  public @Nullable Character separator;
+          "Separator of CSV fields: a character, signs such as '::', a code such as '\\001', tab, spaces (any run of them), or none for a single column.")
+  public @Nullable String separator;
 
   @Option(
       names = "--quote",
@@ -186,6 +186,7 @@ public final class ReadOptions implements Cloneable {
     return hasNoQuotes
         || (quote != null && quote != '"')
         || escape != null
+        || (separator != null && separator.length() > 1)
         || (headerLine != null && headerLine != 1)
         || layout.headerRows != null
         || layout.lines.first() > 1

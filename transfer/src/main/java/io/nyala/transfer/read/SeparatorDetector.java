@@ -5,11 +5,15 @@ import io.nyala.cli.client.Printable;
 import io.nyala.transfer.value.WrittenDate;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the separator of a CSV file. Chooses the candidate with which the most rows have the same
@@ -23,11 +27,18 @@ final class SeparatorDetector {
       List.of(':', '~', '^', '#', '!', '\037', '\036', '¦', '§', 'þ');
   private static final Pattern ALIGNED_NUMBERS = Pattern.compile(" *-?[\\d.]+ {2,}-?[\\d.]+");
   private static final Pattern COMMA_OUTSIDE_NUMBER = Pattern.compile("(?<!\\d),|,(?!\\d)");
+  private static final Pattern SIGNS = Pattern.compile("[|:~^#!*@]{2,4}");
+  private static final Pattern SPACE_BETWEEN_WORDS = Pattern.compile("\\p{L} \\p{L}");
   private static final int SAMPLE_ROWS = 200;
 
   private final CsvSample.Text sample;
-  private final Function<Character, CsvDialect> dialects;
+  private final Function<String, CsvDialect> dialects;
   private final ConsolePrompter console;
+
+  /** The first lines, without blank lines and comments. */
+  private final List<String> lines;
+
+  private final CsvSample.Text text;
 
   /**
    * Creates a detector.
@@ -35,10 +46,18 @@ final class SeparatorDetector {
    * @param dialects returns the dialect to try with a separator
    */
   SeparatorDetector(
-      CsvSample.Text sample, Function<Character, CsvDialect> dialects, ConsolePrompter console) {
+      CsvSample.Text sample, Function<String, CsvDialect> dialects, ConsolePrompter console) {
     this.sample = sample;
     this.dialects = dialects;
     this.console = console;
+    this.lines =
+        sample
+            .text()
+            .lines()
+            .filter(line -> !line.isBlank() && !line.startsWith("#"))
+            .limit(SAMPLE_ROWS)
+            .toList();
+    this.text = new CsvSample.Text(String.join("\n", lines), false);
   }
 
   /**
@@ -46,7 +65,53 @@ final class SeparatorDetector {
    *
    * @param expected the separator that the file's name suggests
    */
-  char detect(char expected) throws IOException {
+  String detect(char expected) throws IOException {
+    String signs = detectSeveralSigns();
+    return signs != null ? signs : String.valueOf(detectCharacter(expected));
+  }
+
+  /** Returns a separator such as "::" or "|~|"; null if the file has none. May ask the user. */
+  private @Nullable String detectSeveralSigns() throws IOException {
+    Matcher run = SIGNS.matcher(lines.isEmpty() ? "" : lines.get(0));
+    String signs =
+        run.results()
+            .map(MatchResult::group)
+            .min(Comparator.comparingInt(String::length))
+            .orElse(null);
+    if (signs == null) {
+      return null;
+    }
+    CsvSample fit = text.parse(dialects.apply(signs), SAMPLE_ROWS);
+    if (!splitsAlike(fit) || fit.rows().get(0).size() != fit.usualWidth()) {
+      return null;
+    }
+    boolean hasBar = signs.contains("|");
+    if (hasBar && fit.rows().get(0).texts().stream().anyMatch(field -> field.contains("|"))) {
+      return null;
+    }
+    // Two bars may enclose an empty field. That reading loses nothing if it fits all rows.
+    for (char usual : USUAL) {
+      boolean isRival = usual != '|' || !hasBar || signs.matches("\\|+");
+      if (isRival && parse(text, usual).regularRows().size() >= fit.regularRows().size()) {
+        return null;
+      }
+    }
+    char single = hasBar ? '|' : signs.charAt(0);
+    return ask(
+        List.of(
+            new ConsolePrompter.Choice<>(
+                Printable.countWithNoun(fit.usualWidth(), "column"),
+                "--separator " + Printable.shellWord(signs),
+                signs),
+            new ConsolePrompter.Choice<>(
+                Printable.countWithNoun(parse(text, single).usualWidth(), "column"),
+                "--separator " + CsvCharacters.format(single),
+                String.valueOf(single)),
+            new ConsolePrompter.Choice<>(
+                "1 column", "--separator none", String.valueOf(CsvDialect.NONE))));
+  }
+
+  private char detectCharacter(char expected) throws IOException {
     List<CsvSample> fits = new ArrayList<>();
     for (char candidate : USUAL) {
       if (sample.text().indexOf(candidate) >= 0) {
@@ -57,6 +122,12 @@ final class SeparatorDetector {
     fits.removeIf(fit -> all.stream().anyMatch(other -> splitsOnlyNumbersOf(fit, other)));
     int mostRows = fits.stream().mapToInt(SeparatorDetector::score).max().orElse(0);
     fits.removeIf(fit -> mostRows == 0 || score(fit) < mostRows);
+    if (hasFixedWidths()
+        && (!fits.isEmpty()
+            || !isClearlySpaced(parse(text, CsvCharacters.SPACES))
+            || hasValuesWithSpaces())) {
+      return askAboutFixedWidths(fits);
+    }
     if (fits.stream().allMatch(fit -> 2 * mostRows < fit.rows().size() || hasAlignedNumbers(fit))) {
       char unusual = detectUnusual();
       if (unusual != 0) {
@@ -82,7 +153,7 @@ final class SeparatorDetector {
   }
 
   private CsvSample parse(CsvSample.Text text, char separator) throws IOException {
-    return text.parse(dialects.apply(separator), SAMPLE_ROWS);
+    return text.parse(dialects.apply(String.valueOf(separator)), SAMPLE_ROWS);
   }
 
   /** Returns whether tabs split the rows only in part, because spaces align further columns. */
@@ -127,24 +198,16 @@ final class SeparatorDetector {
 
   /** Returns spaces or a sign if they split nearly all lines alike; otherwise 0. */
   private char detectUnusual() throws IOException {
-    List<String> lines =
-        sample
-            .text()
-            .lines()
-            .filter(line -> !line.isBlank() && !line.startsWith("#"))
-            .limit(SAMPLE_ROWS)
-            .toList();
     if (lines.size() < 2 || lines.stream().skip(1).allMatch(SeparatorDetector::isSingleValue)) {
       return 0;
     }
-    CsvSample.Text text = new CsvSample.Text(String.join("\n", lines), false);
+
     List<ConsolePrompter.Choice<Character>> choices = new ArrayList<>();
     CsvSample spaced = parse(text, CsvCharacters.SPACES);
     int width = spaced.usualWidth();
     int numbers = spaced.numericColumns().size();
     boolean splitsAllLines = splitsAlike(spaced) && spaced.rows().get(0).size() == width;
-    if (splitsAllLines && (numbers == width || (numbers > 0 && width > 2 && lines.size() > 2))
-        || (splitsMostLines(spaced) && hasQuotedHeadings(spaced))) {
+    if (isClearlySpaced(spaced)) {
       console.note(
           "The columns are taken to be separated by spaces. Use --separator to change that");
       return CsvCharacters.SPACES;
@@ -168,6 +231,64 @@ final class SeparatorDetector {
     }
     choices.add(choice(CsvDialect.NONE, 1));
     return ask(choices);
+  }
+
+  private boolean isClearlySpaced(CsvSample spaced) {
+    int width = spaced.usualWidth();
+    int numbers = spaced.numericColumns().size();
+    return (splitsAlike(spaced)
+            && spaced.rows().get(0).size() == width
+            && (numbers == width || (numbers > 0 && width > 2 && lines.size() > 2)))
+        || (splitsMostLines(spaced) && hasQuotedHeadings(spaced));
+  }
+
+  /**
+   * Returns whether nearly all lines have a gap at the same position, and the first of them has no
+   * usual separator.
+   */
+  private boolean hasFixedWidths() {
+    List<String> trimmed = lines.stream().map(String::stripTrailing).toList();
+    return IntStream.range(1, 200)
+        .mapToObj(
+            at ->
+                trimmed.stream()
+                    .filter(line -> line.startsWith("  ", at) && !line.substring(0, at).isBlank())
+                    .toList())
+        .anyMatch(
+            aligned ->
+                aligned.size() > 2
+                    && 5 * aligned.size() >= 4 * lines.size()
+                    && USUAL.stream().allMatch(usual -> aligned.get(0).indexOf(usual) < 0));
+  }
+
+  /**
+   * A row with a value of two words and a missing value splits into as many fields as the others.
+   */
+  private boolean hasValuesWithSpaces() {
+    long count =
+        lines.stream()
+            .skip(1)
+            .filter(line -> line.indexOf('"') < 0 && SPACE_BETWEEN_WORDS.matcher(line).find())
+            .count();
+    return count > 0 && count < lines.size() - 1;
+  }
+
+  private char askAboutFixedWidths(List<CsvSample> fits) {
+    List<ConsolePrompter.Choice<Character>> choices = new ArrayList<>();
+    choices.add(
+        new ConsolePrompter.Choice<>(
+            "right only if no value is missing or has a space",
+            "--separator spaces",
+            CsvCharacters.SPACES));
+    choices.add(
+        new ConsolePrompter.Choice<>(
+            "each line is one value, to be cut with substr", "--separator none", CsvDialect.NONE));
+    fits.forEach(fit -> choices.add(choice(fit.dialect().separator(), fit.usualWidth())));
+    // Spaces would put the values of such rows into the wrong columns.
+    if (hasValuesWithSpaces()) {
+      Collections.swap(choices, 0, 1);
+    }
+    return console.ask("The columns seem to have fixed widths", choices);
   }
 
   /** R quotes each heading, and writes none for the names of the rows. */
@@ -196,7 +317,7 @@ final class SeparatorDetector {
         separator);
   }
 
-  private char ask(List<ConsolePrompter.Choice<Character>> choices) {
+  private <T> T ask(List<ConsolePrompter.Choice<T>> choices) {
     return console.ask(
         "The lines, such as line 1 ("
             + Printable.quoted(sample.text().lines().findFirst().orElse(""))

@@ -138,6 +138,50 @@ class ArchiveImportTest {
     assertRefused(Arrays.copyOf(bytes.toByteArray(), 3 * 512), "ends too early");
   }
 
+  private static byte[] tar(TarArchiveEntry... entries) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (TarArchiveOutputStream tar = new TarArchiveOutputStream(bytes)) {
+      for (TarArchiveEntry entry : entries) {
+        byte[] content = bytes(entry.isLink() ? "" : TABLE);
+        entry.setSize(content.length);
+        tar.putArchiveEntry(entry);
+        tar.write(content);
+        tar.closeArchiveEntry();
+      }
+    }
+    return bytes.toByteArray();
+  }
+
+  @Test
+  void neitherLosesNorRepeatsAMember() throws IOException {
+    TarArchiveEntry file = new TarArchiveEntry("a.csv");
+    TarArchiveEntry link = new TarArchiveEntry("b.csv", TarArchiveEntry.LF_LINK);
+    link.setLinkName("a.csv");
+    assertThat(read(tar(file, link), "--member", "*.csv").rows()).hasSize(4);
+    assertRefused(tar(file, file), "several files with the name 'a.csv'", "--member", "a.csv");
+    assertRefused(compress("gz", tar(file), tar(new TarArchiveEntry("b.csv"))), "were joined");
+    assertRefused(compress("gz", zip("a.csv", TABLE), zip("b.csv", TABLE)), "were joined");
+  }
+
+  @Test
+  void readsNoOtherMemberThanTheNamedOne() throws IOException {
+    List<Path> files =
+        List.of(
+            Files.write(directory.resolve("1.zip"), zip("a.csv", TABLE)),
+            Files.write(directory.resolve("2.zip"), zip("b.csv", TABLE)));
+    assertThatThrownBy(() -> ImportResult.of(files, List.of(), null, "--member", "a.csv"))
+        .hasMessageContaining("2.zip: The archive has 1 file, but none that --member names");
+    byte[] nested = zip("inner.zip", zip("a.csv", TABLE, "b.csv", "x\n1\n"));
+    assertThat(read(nested, "--member", "a.csv").rows()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void offersAPatternForANameWithControlCharacters() throws IOException {
+    byte[] file = zip("a\033[2J\n.csv", TABLE, "b.csv", "x\n1\n");
+    assertRefused(file, "Add --member 'a?[2J?.csv'");
+    assertThat(read(file, "--member", "a?[2J?.csv").rows()).isEqualTo(ROWS);
+  }
+
   @Test
   void refusesDamagedAndEncryptedZipFiles() throws IOException {
     byte[] file = zip("a.csv", TABLE);

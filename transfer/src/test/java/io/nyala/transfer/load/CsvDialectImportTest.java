@@ -157,4 +157,49 @@ class CsvDialectImportTest {
     assertThatThrownBy(() -> rows("id,t\n1,\"a \\\"b\\\" c\"\n", "--no-guess"))
         .hasMessageContaining("--escape '\\'");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"::", "||", "|~|", "~|~", "^|^"})
+  void asksAboutASeparatorOfSeveralSigns(String separator) throws IOException {
+    String text = "id_t_n\n1_a:b|c_7\n2_\"d_e\"_\n5_f_9\n".replace("_", separator);
+    assertAsks(text, "Add --separator '" + separator + "' (3 columns)");
+    assertThat(rows(text, "--separator", separator))
+        .containsExactly("1|a:b|c|7", "2|d" + separator + "e|<null>", "5|f|9");
+  }
+
+  @Test
+  void takesEmptyFieldsAndSignsInValuesForNoSeparator() throws IOException {
+    assertThat(rows("id||t\n1||a\n2||b\n")).containsExactly("1|a", "2|b");
+    assertThat(rows("rate%;t\n5%;a\n7%;b\n")).containsExactly("5%|a", "7%|b");
+    assertThat(rows("1,std::map\n2,std::set\n", "--header-line", "0")).contains("1|std::map");
+  }
+
+  @Test
+  void asksAboutFixedWidths() {
+    String header = "id  name       city      age\n";
+    String first = "1   Ann        Rome      31\n";
+    for (String rows :
+        List.of(
+            first + "2   Bob Roe    New York  45\n",
+            first + "2   Bob Roe              45\n",
+            "1   Lee, Ann   Rome      31\n2   Roe, Bob   Oslo      45\n")) {
+      assertAsks(header + rows, "fixed widths", "--separator none");
+    }
+  }
+
+  @Test
+  void keepsBackslashesAndApostrophesThatAreText() throws IOException {
+    assertAsks("id,t\n1,\"a \\\"b\\\" c\"\n2,\\\\host\\data\n", "--escape none");
+    assertAsks("Folders\nC:\\a\\,1\nD:\\b\\,2\nE:\\c\\,3\n", "--escape none");
+    assertThat(rows("city,near\n's-Hertogenbosch,'t Zand\n's-Gravenhage,James'\n"))
+        .containsExactly("'s-Hertogenbosch|'t Zand", "'s-Gravenhage|James'");
+    assertThat(rows("city,owner\n's-Gravenhage,James'\n't Zand,Lucas'\n"))
+        .containsExactly("'s-Gravenhage|James'", "'t Zand|Lucas'");
+  }
+
+  @Test
+  void takesNoMonthForTheNameOfAHiveFile() throws IOException {
+    assertThat(ImportResult.of(file("202401_1", "name,city\nAnn,Rome\n")).rows())
+        .containsExactly("Ann|Rome");
+  }
 }

@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,12 @@ class EncodingImportTest {
     "windows-1252,£5/5 €/£m/20 °C/3 m²",
     "windows-1252,the “best” one/it’s – well…/‘a’",
     "windows-1252,Muñoz/España",
+    "windows-1252,château/Benoît",
+    "windows-1252,O’Brien",
+    "windows-1252,sisältää/oändlig",
+    "windows-1252,don’t/James’",
+    "windows-1252,l’eau",
+    "windows-1252,São Paulo",
     "windows-1252,crème brûlée",
     "windows-1252,São Paulo/Genève/Tromsø/Zürich/Málaga/Besançon",
     "windows-1252,Zoë/Brontë/château/Nîmes/città",
@@ -74,6 +81,11 @@ class EncodingImportTest {
     "windows-1251,Москва",
     "windows-1254,Yılmaz",
     "windows-1257,Rīga",
+    "windows-1257,Ungārija",
+    "windows-1250,żargon",
+    "x-MacRoman,García",
+    "x-MacRoman,López",
+    "IBM852,Gdańsk",
     "x-MacRoman,Köln",
     "IBM850,Café"
   })
@@ -94,6 +106,22 @@ class EncodingImportTest {
     Path file = file("windows-1250", names + "Gdańsk");
     assertThatThrownBy(() -> ImportResult.of(file))
         .hasMessageContaining("Add --encoding windows-1250 (Central European: 'Gdańsk')");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "windows-1252,Müller,windows-1251,Москва",
+    "windows-1252,SÃO/©/Müller,UTF-8,café",
+    "windows-1251,Москва,UTF-8,Самара"
+  })
+  void asksAboutASecondEncodingFarDown(String first, String name, String second, String last)
+      throws IOException {
+    Path file =
+        file(
+            first,
+            IntStream.range(0, 2000).mapToObj(i -> name + i).collect(Collectors.joining("/")));
+    Files.writeString(file, "7," + last + "\n", Charset.forName(second), StandardOpenOption.APPEND);
+    assertThatThrownBy(() -> ImportResult.of(file)).hasMessageContaining("encoding is uncertain");
   }
 
   @Test

@@ -66,6 +66,22 @@ class JsonImportTest {
         .hasMessageContaining("ine 2");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"fields", "headers", "links", "warnings", "metadata"})
+  void takesNoTableForMetadataByItsNameAlone(String key) throws IOException {
+    String table = "`" + key + "`: [{`name`: `a`, `href`: `x`}, {`name`: `b`, `href`: `y`}]";
+    assertThat(read("{" + table + "}", "").rows()).containsExactly("a|x", "b|y");
+    assertThat(read("{`count`: 2, " + table + "}", "").rows()).containsExactly("a|x", "b|y");
+  }
+
+  @Test
+  void leavesOutFieldsOnlyIfTheyDescribeTheRows() throws IOException {
+    String fields = "{`fields`: [{`name`: `a`}, {`name`: `b`}], ";
+    assertThat(read(fields + "`crops`: [{`a`: 1, `b`: 2}]}", "").rows()).containsExactly("1|2");
+    assertThatThrownBy(() -> read(fields + "`crops`: [{`kind`: `rye`}]}", ""))
+        .hasMessageContainingAll("--json-key 'fields'", "--json-key 'crops'");
+  }
+
   private ImportResult read(String json, String options) throws IOException {
     return ImportResult.of(
         file(json.replace('`', '"')), options.isEmpty() ? new String[0] : options.split(" "));
