@@ -166,7 +166,6 @@
     <picocli.version>4.7.7</picocli.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <icu.version>79.1</icu.version>
-    <juniversalchardet.version>2.5.2</juniversalchardet.version>
     <xz.version>1.13</xz.version>
     <poi.version>6.0.0</poi.version>
     <hikari.version>7.1.0</hikari.version>

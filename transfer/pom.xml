@@ -27,7 +27,6 @@
       <exclusions><exclusion><groupId>com.github.virtuald</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu.version}</version></dependency>
-    <dependency><groupId>com.github.albfernandez</groupId><artifactId>juniversalchardet</artifactId><version>${juniversalchardet.version}</version></dependency>
     <dependency><groupId>org.tukaani</groupId><artifactId>xz</artifactId><version>${xz.version}</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>runtime</scope></dependency>
   </dependencies>
