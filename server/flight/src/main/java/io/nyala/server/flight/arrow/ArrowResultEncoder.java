@@ -121,13 +121,13 @@ public final class ArrowResultEncoder {
       }
     }
     nextRows.clear();
+    measurement.clear();
     nextBody = null;
     return rowCount;
   }
 
   private RecordBatchBody measureNextBatch() {
     if (nextBody == null) {
-      measurement.clear();
       boolean isFull = false;
       while (!isFull && !unmeasuredRows.isEmpty()) {
         RowRange rows = unmeasuredRows.remove();

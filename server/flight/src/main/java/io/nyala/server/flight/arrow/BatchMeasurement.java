@@ -1,5 +1,6 @@
 package io.nyala.server.flight.arrow;
 
+import io.nyala.semantics.value.ByteSearch;
 import io.nyala.semantics.value.Utf8;
 import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.type.TypeKind;
@@ -9,6 +10,11 @@ import java.util.List;
 
 /** Counts the values and bytes of a record batch, before memory for the batch is allocated. */
 final class BatchMeasurement extends ValueTraversal {
+  /** Arrays up to this size are searched for non-ASCII bytes as a whole, once for each batch. */
+  private static final int MAX_SEARCHED_BYTES = 1 << 20;
+
+  private static final int MIN_ROWS_FOR_SEARCH = 128;
+
   private final List<ColumnLayout> columns;
 
   /** For each layout, the number of values, followed by the bytes of its strings. */
@@ -16,6 +22,11 @@ final class BatchMeasurement extends ValueTraversal {
 
   private final long[] savedCounts;
   private final boolean[] hasMalformedText;
+
+  /** For each layout, the array of strings that was searched last, and whether it is ASCII. */
+  private final byte[][] searchedData;
+
+  private final boolean[] isSearchedDataAscii;
 
   /** An upper bound of the bytes without padding. Each value counts at least one byte. */
   private long weight;
@@ -27,11 +38,14 @@ final class BatchMeasurement extends ValueTraversal {
     this.counts = new long[2 * layoutCount];
     this.savedCounts = new long[counts.length];
     this.hasMalformedText = new boolean[layoutCount];
+    this.searchedData = new byte[layoutCount][];
+    this.isSearchedDataAscii = new boolean[layoutCount];
   }
 
   void clear() {
     Arrays.fill(counts, 0);
     Arrays.fill(hasMalformedText, false);
+    Arrays.fill(searchedData, null);
     weight = 0;
   }
 
@@ -97,8 +111,10 @@ final class BatchMeasurement extends ValueTraversal {
   private long countStringBytes(ColumnLayout column, VectorView view, int from, int to) {
     BytesVector vector = (BytesVector) view.flat();
     byte[] data = vector.data();
-    boolean isText = column.kind() != TypeKind.BINARY;
     int paddedLength = column.paddedLength();
+    boolean isCopied =
+        column.kind() == TypeKind.BINARY
+            || paddedLength == 0 && isKnownAscii(column.id(), data, to - from);
     long room = maxWeight - weight;
     long bytes = 0;
     for (int row = from; row < to && bytes <= room; row++) {
@@ -108,7 +124,7 @@ final class BatchMeasurement extends ValueTraversal {
       int index = view.index(row);
       int start = vector.starts()[index];
       int length = vector.lengths()[index];
-      if (!isText || length > room) {
+      if (isCopied || length > room) {
         bytes += length;
       } else if (Utf8.isWellFormed(data, start, start + length)) {
         bytes += length + ArrowText.padding(data, start, start + length, paddedLength);
@@ -118,6 +134,17 @@ final class BatchMeasurement extends ValueTraversal {
       }
     }
     return bytes;
+  }
+
+  private boolean isKnownAscii(int id, byte[] data, int rowCount) {
+    if (searchedData[id] != data) {
+      if (data.length > MAX_SEARCHED_BYTES || rowCount < MIN_ROWS_FOR_SEARCH) {
+        return false;
+      }
+      searchedData[id] = data;
+      isSearchedDataAscii[id] = ByteSearch.indexOfNonAscii(data, 0, data.length) == data.length;
+    }
+    return isSearchedDataAscii[id];
   }
 
   private void addWeight(long bytes) {

@@ -183,6 +183,24 @@ final class ArrowResultEncoderTest {
   }
 
   @Test
+  void malformedTextIsFoundBetweenBatchesOfAscii() {
+    ResultSchema schema = schemaOf(List.of(DataType.STRING));
+    List<Slice> slices = new ArrayList<>();
+    for (byte value : new byte[] {'a', (byte) 0xE9, 'b'}) {
+      BytesVector one = new BytesVector(1, null, new byte[] {value}, new int[1], new int[] {1});
+      slices.add(new Slice(new VectorBatch(600, new ConstantVector(600, one)), 0, 600));
+    }
+    ArrowResultEncoder encoder = new ArrowResultEncoder(schema, TimestampUnit.MICROS);
+    encoder.startPage(new ResultPage(schema, 0, slices));
+    try (VectorSchemaRoot root = VectorSchemaRoot.create(encoder.schema(), allocator)) {
+      assertThat(encoder.writeNextBatch(root, allocator)).isEqualTo(1800);
+      assertThat(Stream.of(599, 600, 1799))
+          .map(row -> ArrowParameters.read(root, row).get(0).value())
+          .containsExactly("a", "\uFFFD", "b");
+    }
+  }
+
+  @Test
   void timesFitTheirUnitOrFailWithAWayOut() {
     TimestampValue last = time("9999-12-31T23:59:59.999999Z");
     TimestampValue fine = time("1969-12-31T23:59:59.123456789Z");
