@@ -22,6 +22,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +38,7 @@ import picocli.CommandLine.ParameterException;
 
 /**
  * Measures the CPU time of fetching a whole table from Nyala, Hive and Trino, through their JDBC
- * drivers.
+ * drivers, or from Nyala into pandas.
  */
 @Command(
     name = "fetch",
@@ -89,6 +90,14 @@ public final class FetchRates implements Callable<Integer> {
       description = "Process ids of that HiveServer2, and of its HDFS and metastore.")
   private List<Long> hiveProcessIds = new ArrayList<>();
 
+  @Option(
+      names = "--pandas",
+      split = ",",
+      paramLabel = "<python>",
+      description =
+          "Compares Flight SQL with impyla, instead of the JDBC drivers. Takes two Python programs with pandas: the first with pyarrow.flight, the second with impyla and pykerberos.")
+  private List<Path> pythons = new ArrayList<>();
+
   @Mixin private PathOptions paths = new PathOptions();
 
   private final Map<String, RowFetchMeasurement.Result> fetchResults = new LinkedHashMap<>();
@@ -112,6 +121,11 @@ public final class FetchRates implements Callable<Integer> {
     if (scale <= 0 || measurementSeconds < 1) {
       throw new ParameterException(
           new CommandLine(this), "--scale and --seconds must be greater than 0");
+    }
+    if (!pythons.isEmpty() && (pythons.size() != 2 || hiveUrl != null)) {
+      throw new ParameterException(
+          new CommandLine(this),
+          "--pandas takes two Python programs, separated by a comma, and no --hive-url");
     }
     if ((hiveUrl == null) != hiveProcessIds.isEmpty()) {
       throw new ParameterException(new CommandLine(this), "Use --hive-url and --hive-pid together");
@@ -146,6 +160,10 @@ public final class FetchRates implements Callable<Integer> {
             Map.of(),
             Map.of(),
             BenchmarkSettings.readVersions());
+    if (!pythons.isEmpty()) {
+      comparePythonClients(settings, commit);
+      return 0;
+    }
     // Fetching a whole table needs a longer timeout than a query with a small result.
     RowFetchMeasurement fetch =
         new RowFetchMeasurement(measurementSeconds, 5 * settings.queryTimeoutSeconds());
@@ -173,6 +191,31 @@ public final class FetchRates implements Callable<Integer> {
         paths.reportFile(), GeneratedSection.nameAtScale("fetching", scale), report);
     System.out.println(report);
     return hasFailed ? 1 : 0;
+  }
+
+  private void comparePythonClients(BenchmarkSettings settings, String commit) throws Exception {
+    try (NyalaPeer engine = newNyala(settings)) {
+      engine.start();
+      String comparison =
+          new PandasMeasurement(
+                  engine.sandbox(), engine.processIds(), Duration.ofSeconds(measurementSeconds))
+              .compare(pythons.get(0), pythons.get(1));
+      String report =
+          "## %s\n\n%s- commit %s\n\n%s"
+              .formatted(
+                  GeneratedSection.nameAtScale("Fetching into pandas", scale),
+                  GeneratedSection.listItem(Machine.describe()),
+                  commit,
+                  comparison);
+      GeneratedSection.write(
+          paths.reportFile(), GeneratedSection.nameAtScale("pandas", scale), report);
+      System.out.println(report);
+    }
+  }
+
+  private static NyalaPeer newNyala(BenchmarkSettings settings) {
+    return new NyalaPeer(
+        settings, NyalaSetup.DEFAULT, (what, took) -> System.err.println("  " + what));
   }
 
   private String toMarkdown(String commit) throws IOException {
@@ -216,9 +259,7 @@ public final class FetchRates implements Callable<Integer> {
 
   private void measureNyala(BenchmarkSettings settings, RowFetchMeasurement fetch)
       throws Exception {
-    try (NyalaPeer engine =
-        new NyalaPeer(
-            settings, NyalaSetup.DEFAULT, (what, took) -> System.err.println("  " + what))) {
+    try (NyalaPeer engine = newNyala(settings)) {
       engine.start();
       OrcExport.exportIfMissing(settings, engine);
       KerberosUser user = KerberosUser.login(engine.sandbox(), SandboxPrincipals.ADMINISTRATOR);

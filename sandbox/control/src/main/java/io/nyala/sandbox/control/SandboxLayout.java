@@ -93,7 +93,7 @@ public record SandboxLayout(Path root) {
   }
 
   /** Returns the PEM file with the certificate that clients must trust. */
-  Path certificateFile() {
+  public Path certificateFile() {
     return tlsDirectory().resolve("certificate.pem");
   }
 

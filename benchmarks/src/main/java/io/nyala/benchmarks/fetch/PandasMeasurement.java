@@ -1,0 +1,155 @@
+package io.nyala.benchmarks.fetch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.nyala.benchmarks.fetch.RowFetchMeasurement.Result;
+import io.nyala.benchmarks.machine.ProcessCpu;
+import io.nyala.benchmarks.machine.ProcessCpu.JvmThreadGroup;
+import io.nyala.sandbox.control.Sandbox;
+import io.nyala.sandbox.control.SandboxPrincipals;
+import io.nyala.sandbox.control.TicketCaches;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Writer;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Measures the CPU time in which {@code lineitem} reaches a pandas DataFrame, through Flight SQL
+ * and through impyla. Each client is a Python process that connects anew for each fetch.
+ *
+ * @param duration the minimum CPU time of a round. Rounds are repeated until the JIT compilers of
+ *     the servers are nearly idle, and the last round counts
+ */
+record PandasMeasurement(Sandbox sandbox, List<Long> serverProcesses, Duration duration) {
+  private static final String QUERY = "SELECT * FROM tpch.lineitem";
+
+  private static final int MAX_ROUNDS = 10;
+  private static final double SETTLED_JIT_SHARE = 0.1;
+
+  /** The cost of a round, and the part of the cost that the JIT compilers took. */
+  private record Round(Result cost, double jitShare) {}
+
+  private record ClientResult(Result cost, String digest) {}
+
+  /** Returns the report as Markdown. Fails unless both clients get the same rows. */
+  String compare(Path flightPython, Path impylaPython) throws IOException, InterruptedException {
+    Path ticket =
+        TicketCaches.refresh(sandbox.layout(), sandbox.ports(), SandboxPrincipals.ADMINISTRATOR);
+    Map<String, String> kerberos =
+        Map.of(
+            "KRB5_CONFIG", sandbox.layout().krb5Conf().toString(), "KRB5CCNAME", "FILE:" + ticket);
+    Map<String, String> token =
+        Map.of(
+            "NYALA_TOKEN", requestToken(),
+            "NYALA_CERTIFICATE", sandbox.layout().certificateFile().toString());
+    ClientResult flight = measure(flightPython, "flight", "coordinator.flight", token);
+    ClientResult impyla = measure(impylaPython, "impyla", "coordinator.thrift", kerberos);
+    if (!flight.digest.equals(impyla.digest) || flight.cost.rows() != impyla.cost.rows()) {
+      throw new IOException("Flight SQL and impyla returned different rows");
+    }
+    return "`%s` as a DataFrame, after a warm-up. Both clients got the same rows.%n%n"
+            .formatted(QUERY)
+        + RowFetchMeasurement.TABLE_HEADER
+        + flight.cost.toTableRow("pyarrow.flight, with TLS")
+        + impyla.cost.toTableRow("impyla, unencrypted")
+        + String.format(
+            Locale.ROOT,
+            "%nFlight SQL takes %.3f of impyla's CPU time, servers and client together.%n",
+            impyla.cost.rowsPerCpuSecond() / flight.cost.rowsPerCpuSecond());
+  }
+
+  private String requestToken() throws IOException, InterruptedException {
+    Process process =
+        start(
+            Map.of(),
+            sandbox.launcherScript().toString(),
+            "token",
+            "--data-dir",
+            sandbox.layout().root().toString(),
+            "--principal",
+            SandboxPrincipals.ADMINISTRATOR);
+    String token = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+    if (process.waitFor() != 0) {
+      throw new IOException("nyala token failed");
+    }
+    return token;
+  }
+
+  private ClientResult measure(
+      Path python, String client, String portName, Map<String, String> environment)
+      throws IOException {
+    String port = Integer.toString(sandbox.ports().get(portName));
+    Process process = start(environment, python.toString(), "-c", script(), client, port, QUERY);
+    try (Writer requests = process.outputWriter(UTF_8);
+        BufferedReader answers = process.inputReader(UTF_8)) {
+      Round round;
+      int rounds = 0;
+      do {
+        round = measureRound(List.of(process.pid()), requests, answers);
+        rounds++;
+        System.err.printf(
+            Locale.ROOT,
+            "  %s, round %d: %.2f microseconds per row, %.0f %% in JIT compilers%n",
+            client,
+            rounds,
+            1e6 / round.cost.rowsPerCpuSecond(),
+            100 * round.jitShare);
+      } while (rounds < 2 || (round.jitShare > SETTLED_JIT_SHARE && rounds < MAX_ROUNDS));
+      return new ClientResult(round.cost, ask("digest", requests, answers));
+    } finally {
+      process.destroy();
+    }
+  }
+
+  private Round measureRound(List<Long> client, Writer requests, BufferedReader answers)
+      throws IOException {
+    long clientStart = ProcessCpu.nanos(client);
+    long serverStart = ProcessCpu.nanos(serverProcesses);
+    long jitStart = ProcessCpu.nanos(serverProcesses, JvmThreadGroup.JIT_COMPILER);
+    long rows;
+    long allRows = 0;
+    long clientNanos;
+    long serverNanos;
+    do {
+      rows = Long.parseLong(ask("fetch", requests, answers));
+      allRows += rows;
+      clientNanos = ProcessCpu.nanos(client) - clientStart;
+      serverNanos = ProcessCpu.nanos(serverProcesses) - serverStart;
+    } while (clientNanos + serverNanos < duration.toNanos());
+    long jitNanos = ProcessCpu.nanos(serverProcesses, JvmThreadGroup.JIT_COMPILER) - jitStart;
+    return new Round(
+        new Result(
+            rows, (double) clientNanos / (double) allRows, (double) serverNanos / (double) allRows),
+        (double) jitNanos / (double) (clientNanos + serverNanos));
+  }
+
+  private static String ask(String request, Writer requests, BufferedReader answers)
+      throws IOException {
+    requests.append(request).append('\n').flush();
+    String answer = answers.readLine();
+    if (answer == null) {
+      throw new IOException("The Python client has ended; its error is printed above");
+    }
+    return answer;
+  }
+
+  private static Process start(Map<String, String> environment, String... command)
+      throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command).redirectError(Redirect.INHERIT);
+    builder.environment().putAll(environment);
+    return builder.start();
+  }
+
+  private static String script() throws IOException {
+    try (InputStream in = PandasMeasurement.class.getResourceAsStream("pandas_client.py")) {
+      return new String(requireNonNull(in).readAllBytes(), UTF_8);
+    }
+  }
+}
