@@ -214,9 +214,9 @@ public final class DelegationTokens {
     byte[] secret;
     // Hadoop's decoder allocates each field with the length that the client claims.
     try {
-      DataInputStream in =
-          new DataInputStream(
-              new ByteArrayInputStream(Base64.getUrlDecoder().decode(text.strip())));
+      // Like Hadoop, accept both alphabets of Base64, and line breaks.
+      byte[] bytes = Base64.getMimeDecoder().decode(text.replace('-', '+').replace('_', '/'));
+      DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
       identifier = readField(in);
       secret = readField(in);
       var unusedKind = readField(in);

@@ -75,6 +75,13 @@ class DelegationTokensTest {
   }
 
   @Test
+  void bothAlphabetsAndLineBreaksAreAccepted() {
+    String text = tokens.issue(user("alice"), "oozie");
+    String wrapped = Base64.getMimeEncoder().encodeToString(Base64.getUrlDecoder().decode(text));
+    assertThat(tokens.ownerOf(wrapped)).isEqualTo("alice");
+  }
+
+  @Test
   void aClaimedLengthIsNotAllocated() {
     byte[] twoGigabytes = {-116, 127, -1, -1, -2};
     assertVoid(Base64.getUrlEncoder().encodeToString(twoGigabytes));
