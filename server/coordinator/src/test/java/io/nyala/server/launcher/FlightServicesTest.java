@@ -2,6 +2,8 @@ package io.nyala.server.launcher;
 
 import static io.nyala.server.flight.TestFlightPort.header;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +20,8 @@ import com.nimbusds.jwt.SignedJWT;
 import com.unboundid.ldap.listener.InMemoryDirectoryServer;
 import com.unboundid.ldap.listener.InMemoryDirectoryServerConfig;
 import com.unboundid.ldap.listener.InMemoryListenerConfig;
+import com.unboundid.ldap.listener.interceptor.InMemoryInterceptedSearchRequest;
+import com.unboundid.ldap.listener.interceptor.InMemoryOperationInterceptor;
 import io.nyala.security.audit.LoginAudit;
 import io.nyala.security.authentication.LoginTokens;
 import io.nyala.security.identity.AuthenticatedName;
@@ -37,13 +41,16 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import org.apache.arrow.flight.CallOption;
+import org.apache.arrow.flight.CallOptions;
 import org.apache.arrow.flight.FlightClient;
 import org.apache.arrow.flight.FlightStream;
 import org.apache.arrow.flight.Location;
@@ -67,6 +74,8 @@ class FlightServicesTest {
   private static KerberosLogin service;
   private static ClientPorts ports;
   private static FlightClient client;
+  private static final Semaphore HANGING_SEARCHES = new Semaphore(0);
+  private static final Semaphore DIRECTORY_ANSWERS = new Semaphore(0);
 
   @BeforeAll
   static void start() throws Exception {
@@ -75,6 +84,16 @@ class FlightServicesTest {
     config.setSchema(null);
     config.setListenerConfigs(
         InMemoryListenerConfig.createLDAPConfig("ldap", InetAddress.getLoopbackAddress(), 0, null));
+    config.addInMemoryOperationInterceptor(
+        new InMemoryOperationInterceptor() {
+          @Override
+          public void processSearchRequest(InMemoryInterceptedSearchRequest search) {
+            if (search.getRequest().getFilter().toString().contains("hanging")) {
+              HANGING_SEARCHES.release();
+              DIRECTORY_ANSWERS.acquireUninterruptibly();
+            }
+          }
+        });
     ldap = new InMemoryDirectoryServer(config);
     ldap.add("dn: dc=test", "objectClass: domain", "dc: test");
     ldap.add("dn: uid=bob,dc=test", "objectClass: person", "uid: bob", "userPassword: bobs-own");
@@ -92,6 +111,7 @@ class FlightServicesTest {
         "nyala.tls.keystore.password.file", TestCertificate.passwordFile(directory).toString());
     SETTINGS.put("nyala.ldap.url", "ldap://127.0.0.1:" + ldap.getListenPort());
     SETTINGS.put("nyala.ldap.user.base", "dc=test");
+    SETTINGS.put("nyala.ldap.timeout", "120000");
     SETTINGS.put("nyala.jwt.jwks", keys.toString());
     SETTINGS.put("nyala.jwt.audience", "nyala");
     SETTINGS.put("nyala.security.decision.key.file", keyFile('1'));
@@ -148,7 +168,7 @@ class FlightServicesTest {
     return KerberosLogin.logInAsInitiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
   }
 
-  private static String askUser(CallOption login) throws Exception {
+  private static String askUser(CallOption... login) throws Exception {
     StringBuilder user = new StringBuilder();
     try (FlightStream rows = client.getStream(new Ticket("user".getBytes(UTF_8)), login)) {
       while (rows.next()) {
@@ -188,6 +208,33 @@ class FlightServicesTest {
     assertThat(askUser(password("BOB", "bobs-own"))).isEqualTo("bob");
     assertThatThrownBy(() -> password("bob", "")).hasMessageContaining("refused");
     assertThatThrownBy(() -> password("bob", "guess")).hasMessageContaining("refused");
+  }
+
+  @Test
+  void aHangingDirectoryDelaysOnlyPasswords() throws Exception {
+    CallOption hanging =
+        header(
+            "authorization",
+            "Basic " + Base64.getEncoder().encodeToString("hanging:x".getBytes(UTF_8)));
+    int passwordThreads = 32;
+    try (KerberosLogin alice = logIn("alice")) {
+      for (int i = 0; i < passwordThreads; i++) {
+        var unused = client.listActions(hanging);
+      }
+      assertThat(HANGING_SEARCHES.tryAcquire(passwordThreads, 1, MINUTES)).isTrue();
+      CallOption timeout = CallOptions.timeout(30, SECONDS);
+      assertThat(askUser(bearer(webToken("nyala", 600)), timeout)).isEqualTo("carol");
+      String ticket = SpnegoToken.authorizationHeader(alice, "localhost");
+      assertThat(askUser(header("authorization", ticket), timeout)).isEqualTo("alice");
+    } finally {
+      DIRECTORY_ANSWERS.release(passwordThreads);
+    }
+  }
+
+  /** The directory would get the token, and its refusal would put it into the log and the audit. */
+  @Test
+  void aTokenInPlaceOfTheNameStaysSecret() throws Exception {
+    assertThat(askUser(password(tokenOfCoordinator(SETTINGS), "x"))).isEqualTo("bob");
   }
 
   @Test

@@ -53,13 +53,23 @@ final class CallGate extends ServerStreamTracer.Factory
 
   private record Refused(Status status) implements Decision {}
 
+  /** The threads that check one kind of login, and the limit of the logins that wait for them. */
+  private record LoginQueue(Executor threads, SharedLimit waiting) {
+    LoginQueue(Executor threads) {
+      this(threads, new SharedLimit(MAX_WAITING_LOGINS));
+    }
+  }
+
   private final FlightLogins logins;
   private final FlightConnections connections;
-  private final Executor loginThreads;
+
+  /** A slow directory, or a stranger who guesses passwords, delays only this queue. */
+  private final LoginQueue passwordLogins;
+
+  private final LoginQueue otherLogins;
   private final Executor workers;
   private final SharedLimit memory;
   private final SharedLimit calls = new SharedLimit(MAX_OPEN_CALLS);
-  private final SharedLimit waitingLogins = new SharedLimit(MAX_WAITING_LOGINS);
 
   /** Passes each decision from the second step to the third. */
   private final Map<CallResources, Decision> decisions = new MapMaker().weakKeys().makeMap();
@@ -68,12 +78,14 @@ final class CallGate extends ServerStreamTracer.Factory
       FlightLogins logins,
       FlightConnections connections,
       SharedLimit memory,
+      Executor passwordThreads,
       Executor loginThreads,
       Executor workers) {
     this.logins = logins;
     this.connections = connections;
     this.memory = memory;
-    this.loginThreads = loginThreads;
+    this.passwordLogins = new LoginQueue(passwordThreads);
+    this.otherLogins = new LoginQueue(loginThreads);
     this.workers = workers;
   }
 
@@ -119,10 +131,19 @@ final class CallGate extends ServerStreamTracer.Factory
     } catch (RefusedException e) {
       return completedFuture(unauthenticated(logins.recordRefusal(connection, e)));
     }
-    if (!waitingLogins.tryAcquire(connection.address(), 1)) {
+    LoginQueue queue = FlightLogins.isPassword(header) ? passwordLogins : otherLogins;
+    if (!queue.waiting().tryAcquire(connection.address(), 1)) {
       return completedFuture(exhausted("Too many logins from your address wait. Try again later."));
     }
-    return CompletableFuture.supplyAsync(() -> verify(header, connection, resources), loginThreads);
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return verify(header, connection, resources);
+          } finally {
+            queue.waiting().release(connection.address(), 1);
+          }
+        },
+        queue.threads());
   }
 
   private Decision verify(String header, FlightConnection connection, CallResources resources) {
@@ -135,8 +156,6 @@ final class CallGate extends ServerStreamTracer.Factory
     } catch (RuntimeException e) {
       // Parsers of tickets and tokens throw such exceptions for malformed input.
       return unauthenticated(logins.recordRefusal(connection, new RefusedException(e.toString())));
-    } finally {
-      waitingLogins.release(connection.address(), 1);
     }
   }
 

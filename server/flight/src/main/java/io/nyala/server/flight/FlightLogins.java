@@ -144,7 +144,15 @@ public final class FlightLogins {
     return schemes.stream().filter(scheme -> scheme.name().equalsIgnoreCase(name)).findFirst();
   }
 
-  /** Splits a header. A ticket or token in place of a password never goes to the directory. */
+  /** Returns whether only the directory can check a header. */
+  static boolean isPassword(String header) {
+    return parse(header).scheme().equals(BASIC);
+  }
+
+  /**
+   * Splits a header. A ticket or token in place of a password never goes to the directory. Neither
+   * does our token in place of the name, which a refusal would put into the log.
+   */
   private static Credentials parse(String header) {
     String[] parts = header.strip().split(" ", 2);
     Credentials credentials =
@@ -153,21 +161,29 @@ public final class FlightLogins {
     if (!credentials.scheme().equals(BASIC)) {
       return credentials;
     }
-    String password = passwordIn(credentials.value()).strip();
+    String text = decodeBasic(credentials.value());
+    int colon = text.indexOf(':');
+    String name = text.substring(0, Math.max(0, colon)).strip();
+    if (isOwnToken(name)) {
+      return new Credentials(BEARER, name);
+    }
+    String password = text.substring(colon + 1).strip();
     boolean isLong = password.length() >= MIN_TOKEN_LENGTH;
     // In Base64, a web token begins with the start of a JSON object, and a token of GSS-API with
     // the bytes 0x60 0x8_.
-    if ((LoginTokens.hasTokenForm(password) && password.length() > MIN_TOKEN_LENGTH / 2)
-        || (isLong && password.startsWith("eyJ"))) {
+    if (isOwnToken(password) || (isLong && password.startsWith("eyJ"))) {
       return new Credentials(BEARER, password);
     }
     return isLong && password.startsWith("YI") ? new Credentials(NEGOTIATE, password) : credentials;
   }
 
-  private static String passwordIn(String basic) {
+  private static boolean isOwnToken(String text) {
+    return LoginTokens.hasTokenForm(text) && text.length() > MIN_TOKEN_LENGTH / 2;
+  }
+
+  private static String decodeBasic(String basic) {
     try {
-      String text = new String(Base64.getDecoder().decode(basic), UTF_8);
-      return text.substring(text.indexOf(':') + 1);
+      return new String(Base64.getDecoder().decode(basic), UTF_8);
     } catch (IllegalArgumentException e) {
       return ""; // the scheme reports it
     }

@@ -65,6 +65,7 @@ public final class FlightPort implements AutoCloseable {
   private final int ioThreads =
       Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors() / 2));
   private final ExecutorService tlsThreads = newPool(ioThreads, "tls");
+  private final ExecutorService passwordThreads = newPool(LOGIN_THREADS, "password");
   private final ExecutorService loginThreads = newPool(LOGIN_THREADS, "login");
   private final ExecutorService workers = newPool(2 * CallGate.MAX_OPEN_CALLS, "worker");
   private final ExecutorService cleanupThreads = newPool(4, "cleanup");
@@ -92,7 +93,7 @@ public final class FlightPort implements AutoCloseable {
             options,
             tlsThreads,
             id -> cleanupThreads.execute(() -> observer.onConnectionClosed(id)));
-    gate = new CallGate(logins, connections, messageMemory, loginThreads, workers);
+    gate = new CallGate(logins, connections, messageMemory, passwordThreads, loginThreads, workers);
     eventLoops =
         new MultiThreadIoEventLoopGroup(
             ioThreads,
@@ -226,7 +227,8 @@ public final class FlightPort implements AutoCloseable {
         server.shutdownNow().awaitTermination(5, SECONDS);
       }
       eventLoops.shutdownGracefully(0, 2, SECONDS).await(5, SECONDS);
-      for (ExecutorService pool : List.of(tlsThreads, loginThreads, cleanupThreads, workers)) {
+      for (ExecutorService pool :
+          List.of(tlsThreads, passwordThreads, loginThreads, cleanupThreads, workers)) {
         pool.shutdown();
         if (!pool.awaitTermination(2, SECONDS)) {
           pool.shutdownNow();
