@@ -257,7 +257,6 @@ final class SandboxConfiguration {
             .set("nyala.thrift.port", ports.get(process + ".thrift"))
             .set("nyala.http.port", ports.get(process + ".http"))
             .set("nyala.thrift.http.port", ports.get(process + ".thrift-http"))
-            .set(FLIGHT_PORT_KEY, ports.get(process + ".flight"))
             .set("nyala.delegation.token.key.file", layout.tokenKeyFile())
             .set("nyala.thrift.zookeeper.namespace", "hiveserver2")
             .set("nyala.thrift.zookeeper.ha.namespace", "hs2ActivePassiveHA")
@@ -272,7 +271,15 @@ final class SandboxConfiguration {
             .set("nyala.policy.admin.url", "http://" + ports.address("policy-admin.http"))
             .setAll(coordinatorAndExecutorOverrides)
             .setAll(coordinatorOnlyOverrides)
+            .set(FLIGHT_PORT_KEY, flightPort(process))
             .setAll(tlsForFlight()));
+  }
+
+  /** The user may close the Flight ports, or choose the number of the first coordinator's. */
+  private String flightPort(String process) {
+    String chosen = settings.getProperty(FLIGHT_PORT_KEY, "0").strip();
+    boolean applies = chosen.equals("-1") || (process.equals("coordinator") && !chosen.equals("0"));
+    return applies ? chosen : Integer.toString(ports.get(process + ".flight"));
   }
 
   /** Turns TLS on for the Flight port, and leaves the other ports as the user has set them. */
@@ -362,10 +369,7 @@ final class SandboxConfiguration {
       endpoints.put("ingest", "http://" + ports.address("coordinator.thrift-http") + "/ingest");
     }
     if (ports.has("coordinator.flight")) {
-      String port =
-          settings
-              .getProperty(FLIGHT_PORT_KEY, Integer.toString(ports.get("coordinator.flight")))
-              .strip();
+      String port = flightPort("coordinator");
       if (!port.equals("-1")) {
         endpoints.put("flight", "grpc+tls://" + ports.host("coordinator.flight") + ":" + port);
       }

@@ -57,6 +57,14 @@ class SandboxConfigurationTest {
   }
 
   @Test
+  void aChosenPortIsOnlyForTheFirstCoordinator() throws Exception {
+    assertThat(write("nyala.flight.port=10003").endpoints().get("flight")).endsWith(":10003");
+    assertThat(site("coordinator")).containsEntry("nyala.flight.port", "10003");
+    assertThat(site("coordinator2").get("nyala.flight.port")).isNotEqualTo("10003");
+    assertThat(write("nyala.flight.port=0").endpoints().get("flight")).doesNotEndWith(":0");
+  }
+
+  @Test
   void anOlderSandboxGetsTheFileOfItsCertificate() throws Exception {
     Certificates.createStoresIfMissing(layout);
     String certificate = Files.readString(layout.certificateFile());
