@@ -21,10 +21,15 @@ import java.util.stream.Collectors;
 
 /**
  * Makes the secrets of an installation: the decision key, with which coordinators sign access
- * decisions for executors, and self-signed TLS certificates. An existing key is never replaced.
+ * decisions for executors, the key of login tokens, and self-signed TLS certificates. An existing
+ * key is never replaced.
  */
 final class InstallKeys {
   static final String DECISION_KEY = "keys/decision.key";
+
+  /** Only coordinators get this key, because it allows a login as any user. */
+  static final String TOKEN_KEY = "keys/token.key";
+
   static final String KEY_STORE = "keys/server.p12";
   static final String KEY_STORE_PASSWORD_FILE = "keys/server.password";
 
@@ -51,6 +56,10 @@ final class InstallKeys {
 
   void createMissingKeys() throws IOException, InterruptedException {
     createDecisionKey();
+    Path tokenKey = Path.of(ProcessKind.COORDINATOR.command(), TOKEN_KEY);
+    if (!reportIfAlreadyExists(tokenKey)) {
+      output.create(tokenKey, randomKey().getBytes(StandardCharsets.US_ASCII));
+    }
     boolean hadClientTrustStore = output.contains(Path.of(CLIENT_TRUST_STORE));
     createKeyStore(ProcessKind.COORDINATOR, Path.of(CLIENT_TRUST_STORE));
     if (!hadClientTrustStore) {

@@ -4,6 +4,7 @@ import io.nyala.engine.cluster.zookeeper.ZooKeeperConfig;
 import io.nyala.engine.config.ExecutorKeys;
 import io.nyala.security.PolicyAdminKeys;
 import io.nyala.security.SecurityKeys;
+import io.nyala.security.authentication.DelegationTokenConfigKeys;
 import io.nyala.server.http.HttpKeys;
 import io.nyala.server.launcher.CoordinatorKeys;
 import io.nyala.server.setup.ProcessKind;
@@ -86,6 +87,7 @@ record ProcessFiles(InstallPlan plan, ServiceUserMapping serviceUser) {
         .add(SiteDefaults.ANSWERS, true)
         .add(HttpKeys.PORT, plan.layout().port(InitOption.HTTP_PORT))
         .add(HttpKeys.ADMINISTRATORS, String.join(",", plan.policies().administrators()))
+        .add(DelegationTokenConfigKeys.SIGNING_KEY_FILE, directory.resolve(InstallKeys.TOKEN_KEY))
         .add(TlsConfigKeys.KEY_STORE, directory.resolve(InstallKeys.KEY_STORE))
         .add(
             TlsConfigKeys.KEY_STORE_PASSWORD_FILE,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperConfig;
 import io.nyala.engine.config.ExecutorKeys;
 import io.nyala.security.SecurityKeys;
+import io.nyala.security.authentication.DelegationTokenSigningKey;
 import io.nyala.server.launcher.LauncherChecks;
 import io.nyala.server.setup.ProcessKind;
 import io.nyala.server.setup.ShellWords;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.crypto.SecretKey;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -126,6 +128,8 @@ final class InitMainTest {
     Path keyFile = Path.of(coordinator.get(SecurityKeys.DECISION_KEY_FILE));
     String key = Files.readString(keyFile);
     assertThat(output().resolve("executor/keys/decision.key")).hasContent(key);
+    SecretKey tokenKey = DelegationTokenSigningKey.read(coordinator);
+    assertThat(output().resolve("executor/keys/token.key")).doesNotExist();
     assertThat(printed())
         .contains("kadmin addprinc -randkey nyala/e1@EXAMPLE.COM", "<value>c1,c2,e1</value>")
         .contains(
@@ -143,6 +147,7 @@ final class InitMainTest {
         .contains("nyala/e2@");
     assertThat(output().resolve("executor/nyala-site.xml.old1")).exists();
     assertThat(keyFile).hasContent(key);
+    assertThat(DelegationTokenSigningKey.read(coordinator)).isEqualTo(tokenKey);
     assertThat(output().resolve("coordinator/keys/server.p12")).hasBinaryContent(keyStore);
   }
 
