@@ -206,6 +206,73 @@ final class FlightJdbcTest {
   }
 
   @Test
+  void numbersKeepTheirValue() throws SQLException {
+    assertThat(
+            rows(
+                "SELECT id >= ?, id IN (?), id < ?, id * (?), coalesce(NULL + id, ?), CAST(id AS FLOAT) * ?, id * ? FROM sales.orders WHERE ? IS NULL OR id = ?",
+                4.5,
+                4.5,
+                Long.MAX_VALUE,
+                0.5,
+                1.5,
+                0.1234567890123,
+                1e9,
+                4,
+                4))
+        .containsExactly("false|false|true|2.0|1.5|0.4938271560492|4000000000");
+    String totals =
+        "SELECT count(*) >= ?, count(*) BETWEEN ? AND (?), sum(amount) > ? FROM sales.orders";
+    assertThat(rows(totals, 4.5, 4.5, 5, 207)).containsExactly("false|false|true");
+    assertThatThrownBy(() -> rows(totals, 0, 0, 0, new BigDecimal("10000000000000.01")))
+        .hasStackTraceContaining("too large to be exact");
+    long large = Long.MAX_VALUE - 1;
+    assertThat(
+            rows(
+                "SELECT x = ?, x <> ?, x IN (?), x > CAST(? AS BIGINT) FROM (SELECT 9223372036854775806 AS x) t",
+                large,
+                large,
+                large,
+                large - 1))
+        .containsExactly("true|false|true|true");
+  }
+
+  @Test
+  void parametersStandWhereFunctionsNeedConstants() throws SQLException {
+    assertThat(
+            rows(
+                "SELECT percentile(id, ?), percentile_approx(id, ?, ?) > 0, percentile_cont(?) WITHIN GROUP (ORDER BY id) FROM sales.orders",
+                0.5,
+                0.5,
+                100,
+                1))
+        .containsExactly("2.5|true|4.0");
+    assertThat(
+            rows(
+                "SELECT lag(id, ?, ?) OVER (ORDER BY id), ntile(?) OVER (ORDER BY id) FROM sales.orders",
+                2,
+                0,
+                2))
+        .containsExactlyInAnyOrder("0|1", "0|1", "1|2", "2|2");
+  }
+
+  @Test
+  void anEmptyBatchDoesNotRepeatThePreviousOne() throws SQLException {
+    execute("CREATE EXTERNAL TABLE hr.flushed (x INT)");
+    try (PreparedStatement insert =
+        connection.prepareStatement("INSERT INTO hr.flushed VALUES (?)")) {
+      for (int i = 1; i <= 2; i++) {
+        insert.setInt(1, i);
+        insert.addBatch();
+      }
+      insert.executeBatch();
+      assertThatThrownBy(insert::executeBatch).hasStackTraceContaining("without new rows");
+      insert.setInt(1, 3);
+      assertThat(insert.executeUpdate() + insert.executeUpdate()).isEqualTo(2);
+    }
+    assertThat(rows("SELECT * FROM hr.flushed")).containsExactlyInAnyOrder("1", "2", "3", "3");
+  }
+
+  @Test
   void valuesStayValues() throws SQLException {
     execute("SET hivevar:x=' OR ''='");
     execute("SET hivevar:quote=\"");

@@ -47,8 +47,10 @@ import org.apache.arrow.flight.Ticket;
 import org.apache.arrow.flight.client.ClientCookieMiddleware;
 import org.apache.arrow.flight.sql.CancelResult;
 import org.apache.arrow.flight.sql.FlightSqlClient;
+import org.apache.arrow.flight.sql.impl.FlightSql.CommandStatementIngest.TableDefinitionOptions;
 import org.apache.arrow.flight.sql.util.TableRef;
 import org.apache.arrow.memory.ArrowBuf;
+import org.apache.arrow.vector.Float8Vector;
 import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Field;
@@ -244,6 +246,13 @@ final class FlightSqlTest {
         () ->
             alice.sql.executeSubstrait(
                 new FlightSqlClient.SubstraitPlan(new byte[1], "1"), alice.login));
+    FlightSqlClient.ExecuteIngestOptions ingestion =
+        new FlightSqlClient.ExecuteIngestOptions(
+            "t", TableDefinitionOptions.getDefaultInstance(), null, null, null);
+    assertFails(
+        FlightStatusCode.UNIMPLEMENTED,
+        "nyala import",
+        () -> alice.sql.executeIngest(VectorSchemaRoot.of(), ingestion, alice.login));
     assertFails(
         FlightStatusCode.UNIMPLEMENTED,
         "DoExchange",
@@ -495,6 +504,39 @@ final class FlightSqlTest {
     await(() -> server.sessions.openSessions().isEmpty());
     Caller again = new Caller(server.port.client(), first.login);
     assertFails(FlightStatusCode.NOT_FOUND, "The session has ended", () -> again.rows("SELECT 1"));
+  }
+
+  @Test
+  void aClientThatHasLoggedInLearnsOfEachLostSession() throws Exception {
+    Caller unused = new Caller("alice");
+    CallOption login =
+        unused.flight.authenticateBasicToken("token", server.port.token("alice")).orElseThrow();
+    Caller reconnected = new Caller(server.port.client(), login);
+    reconnected.rows("USE sales");
+    reconnected.disconnect();
+    await(() -> server.sessions.openSessions().isEmpty());
+    Caller again = new Caller(server.port.client(), login);
+    assertFails(FlightStatusCode.NOT_FOUND, "The session has ended", () -> again.rows("SELECT 1"));
+  }
+
+  @Test
+  void anUpdateWithoutValuesDoesNotUseEarlierOnes() throws Exception {
+    Caller alice = new Caller("alice");
+    FlightSqlClient.PreparedStatement prepared =
+        alice.sql.prepare("SELECT id * ? FROM sales.orders WHERE id = 1", alice.login);
+    Float8Vector values = new Float8Vector("0", server.allocator);
+    values.setSafe(0, 1e17);
+    VectorSchemaRoot row = VectorSchemaRoot.of(values);
+    row.setRowCount(1);
+    prepared.setParameters(row);
+    assertThat(alice.read(prepared.execute(alice.login))).containsExactly("1.0E17");
+    row.setRowCount(0);
+    assertThat(prepared.executeUpdate(alice.login)).isZero();
+    prepared.setParameters(VectorSchemaRoot.of());
+    assertFails(
+        FlightStatusCode.INVALID_ARGUMENT, "0 values", () -> prepared.executeUpdate(alice.login));
+    assertThat(server.executed).hasSize(1);
+    prepared.close(alice.login);
   }
 
   @Test

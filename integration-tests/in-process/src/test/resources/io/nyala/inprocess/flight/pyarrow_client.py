@@ -43,7 +43,7 @@ assert 'sales' in list(page['frame'].iloc[:, 0])
 
 # Logins and denials.
 expect(user_of(client.authenticate_basic_token('bob', 'secret')), 'bob')
-expect(user_of(client.authenticate_basic_token('x', os.environ['NYALA_TOKEN'])), 'alice')
+expect(user_of(header('authorization', 'Bearer ' + os.environ['NYALA_TOKEN'])), 'alice')
 expect(user_of(client.authenticate_basic_token('x', os.environ['KERBEROS_1'].split()[1])), 'bob')
 for _ in range(2):
     expect(user_of(header('authorization', os.environ['KERBEROS_2'])), 'alice')

@@ -8,7 +8,7 @@ import java.util.Map;
  * Limits a resource so that no holder can exhaust it: each holder gets at most half of what the
  * other holders leave, rounded up. Thread-safe.
  */
-final class SharedLimit {
+public final class SharedLimit {
   private final long limit;
 
   @GuardedBy("this")
@@ -17,11 +17,11 @@ final class SharedLimit {
   @GuardedBy("this")
   private long used;
 
-  SharedLimit(long limit) {
+  public SharedLimit(long limit) {
     this.limit = limit;
   }
 
-  synchronized boolean tryAcquire(String holder, long amount) {
+  public synchronized boolean tryAcquire(String holder, long amount) {
     long held = amountsByHolder.getOrDefault(holder, 0L);
     if (held + amount > (limit - (used - held) + 1) / 2) {
       return false;
@@ -30,7 +30,7 @@ final class SharedLimit {
     return true;
   }
 
-  synchronized void release(String holder, long amount) {
+  public synchronized void release(String holder, long amount) {
     add(holder, -amount);
   }
 

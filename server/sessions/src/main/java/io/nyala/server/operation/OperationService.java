@@ -61,7 +61,6 @@ public final class OperationService implements RunningQueries, AutoCloseable {
 
   private final SqlCompiler defaultCompiler;
   private final OperationLimits limits;
-
   private final CoordinatorCosts costs;
   private final Clock clock;
   private final SecureRandom randomness = new SecureRandom();
@@ -103,7 +102,6 @@ public final class OperationService implements RunningQueries, AutoCloseable {
       CoordinatorCosts costs,
       Clock clock) {
     this.costs = costs;
-
     this.defaultCompiler = compiler;
     this.limits = limits;
     this.clock = clock;
@@ -496,7 +494,6 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   }
 
   private void journalAndLogEnd(Operation operation) {
-
     LOG.info(
         "query {} of {}: {}{}, {} ms",
         operation.queryId(),

@@ -36,7 +36,7 @@ record FlightTools(ClientListener listener, HostPort server, String webUrl) {
             "from pyarrow import flight",
             "client = flight.connect(%s, tls_root_certs=open('ca.pem', 'rb').read())"
                 .formatted(quote("grpc+tls://" + server)),
-            "login = (b'authorization', b'Bearer ' + os.environ['NYALA_TOKEN'].encode())",
+            "login = client.authenticate_basic_token('token', os.environ['NYALA_TOKEN'])",
             "options = flight.FlightCallOptions(headers=[login])",
             "table = client.do_get(flight.Ticket('SHOW DATABASES'), options).read_all()",
             "frame = table.to_pandas(types_mapper=pandas.ArrowDtype)"));

@@ -3,7 +3,6 @@ package io.nyala.server.flight.sql;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.nyala.server.operation.Operation;
 import io.nyala.server.session.Session;
-import io.nyala.server.statement.SessionMemory;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -59,7 +58,7 @@ final class ClientSession {
     }
   }
 
-  ClientSession(ProducerServices services, String id, SessionMemory memory) {
+  ClientSession(ProducerServices services, String id, TextReservation memory) {
     this.services = services;
     this.id = id;
     this.prepared = new PreparedStatements(memory);

@@ -2,9 +2,9 @@ package io.nyala.server.flight.sql;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.nyala.server.flight.FlightCaller;
+import io.nyala.server.flight.SharedLimit;
 import io.nyala.server.flight.sql.SessionHeaders.SessionCookie;
 import io.nyala.server.session.Session;
-import io.nyala.server.statement.SessionMemory;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
@@ -48,7 +48,7 @@ final class ClientSessions {
 
   private static final Duration UNUSED_TIME_IN_DRAIN = Duration.ofSeconds(5);
   private static final Duration MAX_WAITING_TIME = Duration.ofHours(4);
-  private static final int MAX_LOST_LOGINS = 10_000;
+  private static final int MAX_REMEMBERED_LOGINS = 10_000;
   private static final int ID_BYTES = 16;
   private static final Logger LOG = LoggerFactory.getLogger(ClientSessions.class);
 
@@ -80,7 +80,9 @@ final class ClientSessions {
 
   private final ProducerServices services;
   private final SecureRandom randomness = new SecureRandom();
-  private final SessionMemory memory = SessionMemory.sizedFromHeap();
+
+  /** One character for every 16 bytes of the heap, as for the texts of sessions. */
+  private final SharedLimit characters = new SharedLimit(Runtime.getRuntime().maxMemory() / 16);
 
   @GuardedBy("this")
   private final Map<CookieKey, KnownClient> byCookie = new HashMap<>();
@@ -97,6 +99,10 @@ final class ClientSessions {
   @GuardedBy("this")
   private final Set<Long> connectionsWithHandshake = new HashSet<>();
 
+  /** The logins that the call Handshake has created, each for one client, oldest first. */
+  @GuardedBy("this")
+  private final Set<String> loginsWithHandshake = new LinkedHashSet<>();
+
   ClientSessions(ProducerServices services) {
     this.services = services;
   }
@@ -105,6 +111,18 @@ final class ClientSessions {
   synchronized void recordHandshake(FlightCaller caller) {
     connectionsWithHandshake.add(caller.connectionId());
     lostLogins.remove(caller.loginId());
+    remember(loginsWithHandshake, caller.loginId());
+  }
+
+  private static void remember(Set<String> logins, String loginId) {
+    logins.add(loginId);
+    if (logins.size() > MAX_REMEMBERED_LOGINS) {
+      logins.remove(logins.iterator().next());
+    }
+  }
+
+  TextReservation newReservation(FlightCaller caller) {
+    return new TextReservation(characters, caller.identity().user());
   }
 
   /** Returns a random id that cannot be guessed. */
@@ -169,7 +187,9 @@ final class ClientSessions {
         throw ClientSession.lostError();
       }
       String id = cookie.map(SessionCookie::id).orElseGet(this::newId);
-      client = new KnownClient(ownerOf(caller), new ClientSession(services, id, memory), caller);
+      client =
+          new KnownClient(
+              ownerOf(caller), new ClientSession(services, id, newReservation(caller)), caller);
       byCookie.put(new CookieKey(client.owner, id), client);
     }
     if (cookie.isPresent()) {
@@ -240,11 +260,10 @@ final class ClientSessions {
     // end of such a busy connection is taken as the end of its program, so the next gets no error.
     if (!client.returnsCookie
         && hasState
-        && (wasIdle || connectionsWithHandshake.contains(connectionId))) {
-      lostLogins.add(client.caller.loginId());
-      if (lostLogins.size() > MAX_LOST_LOGINS) {
-        lostLogins.remove(lostLogins.iterator().next());
-      }
+        && (wasIdle
+            || connectionsWithHandshake.contains(connectionId)
+            || loginsWithHandshake.contains(client.caller.loginId()))) {
+      remember(lostLogins, client.caller.loginId());
     }
     remove(client);
     return false;

@@ -34,15 +34,61 @@ final class ParameterBinding {
   /** A double keeps this many decimal digits. */
   private static final MathContext DOUBLE_DIGITS = new MathContext(15);
 
-  /** The type of a parameter that takes integers and fractions. */
-  static final DataType ANY_NUMBER = new DecimalType(DOUBLE_DIGITS.getPrecision(), 0);
+  /** With more digits after the point, a double would keep too few before it. */
+  private static final int MAX_SCALE_IN_DOUBLE = 6;
+
+  /**
+   * The values of one DoPut.
+   *
+   * @param literals one list for each execution
+   * @param followsSchema whether the client has used the announced schema, as the JDBC driver does
+   */
+  record BoundRows(List<List<String>> literals, boolean followsSchema) {}
 
   private ParameterBinding() {}
+
+  /**
+   * Returns the type of a parameter that the planner converts to {@code type}.
+   *
+   * <p>In an integer vector, the driver drops a fraction. A double keeps the fraction, but not all
+   * digits of a large number, which is then refused. Types with large numbers therefore become a
+   * double only in arithmetic and ranges, where fractions are usual.
+   */
+  static DataType typeAt(ParameterPlace place, DataType type) {
+    boolean isComputed = place == ParameterPlace.FACTOR || place == ParameterPlace.OPERAND;
+    boolean needsFraction = isComputed || place == ParameterPlace.BOUND;
+    return switch (type.kind()) {
+      case TINYINT, SMALLINT, INT ->
+          switch (place) {
+            // The driver would cut off the upper bits of a number in a narrow vector.
+            case CONVERTED -> DataType.BIGINT;
+            case BOUND, EQUALITY, NULL_TEST -> type;
+            default -> anyNumber(0);
+          };
+      case BIGINT -> needsFraction ? anyNumber(0) : type;
+      case DECIMAL -> {
+        int scale = ((DecimalType) type).scale();
+        yield needsFraction && !travelsAsDouble(type) && scale <= MAX_SCALE_IN_DOUBLE
+            ? anyNumber(scale)
+            : type;
+      }
+      case FLOAT -> isComputed ? DataType.DOUBLE : type;
+      default -> type;
+    };
+  }
+
+  private static DataType anyNumber(int scale) {
+    return new DecimalType(DOUBLE_DIGITS.getPrecision(), scale);
+  }
+
+  private static String nameOf(int parameter) {
+    return "p" + (parameter + 1);
+  }
 
   static Schema schemaOf(List<DataType> types) {
     List<Field> fields = new ArrayList<>();
     for (DataType type : types) {
-      fields.add(fieldOf("p" + (fields.size() + 1), type));
+      fields.add(fieldOf(nameOf(fields.size()), type));
     }
     return new Schema(fields);
   }
@@ -52,8 +98,6 @@ final class ParameterBinding {
       return fieldOf(name, DataType.DOUBLE);
     }
     return switch (type.kind()) {
-      // The driver would cut off the upper bits of a number that is too large for a narrow type.
-      case TINYINT, SMALLINT, INT -> fieldOf(name, DataType.BIGINT);
       // The driver writes local time in milliseconds, whatever the unit and the zone are.
       case TIMESTAMP, TIMESTAMPLOCALTZ ->
           Field.nullable(name, new ArrowType.Timestamp(TimeUnit.MILLISECOND, null));
@@ -73,28 +117,36 @@ final class ParameterBinding {
    */
   private static boolean travelsAsDouble(DataType type) {
     return type instanceof DecimalType decimal
-        && decimal.precision() <= DOUBLE_DIGITS.getPrecision();
+        ? decimal.precision() <= DOUBLE_DIGITS.getPrecision()
+        : type.isInteger() && !type.equals(DataType.BIGINT);
   }
 
-  /** Reads the rows of a DoPut as SQL literals. Returns empty if the client sends no values. */
-  static Optional<List<List<String>>> read(FlightStream stream, List<DataType> types) {
+  /**
+   * Reads the rows of a DoPut as SQL literals. Returns empty if the client sends no columns.
+   *
+   * @param memory is charged with the literals
+   */
+  static Optional<BoundRows> read(
+      FlightStream stream, List<DataType> types, TextReservation memory) {
     List<List<String>> rows = new ArrayList<>();
-    boolean hasValues = false;
     long size = 0;
     while (stream.next()) {
-      if (!stream.hasRoot() || stream.getRoot().getFieldVectors().isEmpty()) {
+      if (!hasColumns(stream)) {
         continue;
       }
       VectorSchemaRoot batch = stream.getRoot();
       requireCount(types.size(), batch.getFieldVectors().size());
-      hasValues = true;
+      boolean followsSchema = followsSchema(batch);
       for (int row = 0; row < batch.getRowCount(); row++) {
         List<Literal> values = ArrowParameters.read(batch, row);
         List<String> literals =
             IntStream.range(0, types.size())
-                .mapToObj(i -> ParameterSql.of(restoreNumber(values.get(i), types.get(i))))
+                .mapToObj(
+                    i -> followsSchema ? restoreNumber(values.get(i), types.get(i)) : values.get(i))
+                .map(ParameterSql::of)
                 .toList();
-        size += PreparedStatements.sizeOfRow(literals);
+        long rowSize = PreparedStatements.sizeOfRow(literals);
+        size += rowSize;
         if (size > PreparedStatements.MAX_CHARACTERS) {
           throw new NyalaException(
               ErrorCode.STATEMENT_TOO_LARGE,
@@ -102,10 +154,21 @@ final class ParameterBinding {
                   + rows.size()
                   + " of these rows at a time, or use nyala import.");
         }
+        memory.adjustBy(rowSize);
         rows.add(literals);
       }
     }
-    return hasValues ? Optional.of(rows) : Optional.empty();
+    return hasColumns(stream)
+        ? Optional.of(new BoundRows(rows, followsSchema(stream.getRoot())))
+        : Optional.empty();
+  }
+
+  private static boolean hasColumns(FlightStream stream) {
+    return stream.hasRoot() && !stream.getRoot().getFieldVectors().isEmpty();
+  }
+
+  private static boolean followsSchema(VectorSchemaRoot batch) {
+    return batch.getVector(0).getName().equals(nameOf(0));
   }
 
   static void requireCount(int parameterCount, int valueCount) {
@@ -124,12 +187,21 @@ final class ParameterBinding {
         || !Double.isFinite(number)) {
       return value;
     }
-    if (number == Math.rint(number) && Math.abs(number) <= 0x1p63) {
-      if (Math.abs(number) >= 0x1p53) {
-        throw new NyalaException(
-            ErrorCode.ARGUMENT_TYPE,
-            "A parameter was sent as a double, and is too large to be exact. Write CAST(? AS BIGINT) or CAST(? AS DOUBLE) in the statement.");
+    boolean mayHaveLostDigits = Math.abs(number) >= 0x1p53;
+    if (parameterType instanceof DecimalType place
+        && place.precision() == DOUBLE_DIGITS.getPrecision()
+        && place.scale() > 0) {
+      mayHaveLostDigits = Math.abs(number) >= Math.pow(10, place.precision() - place.scale());
+    }
+    if (mayHaveLostDigits) {
+      if (parameterType.isInteger()) {
+        return value; // it is compared with far smaller numbers, so its last digits do not matter
       }
+      throw new NyalaException(
+          ErrorCode.ARGUMENT_TYPE,
+          "A parameter was sent as a double, and is too large to be exact. Write CAST(? AS BIGINT), CAST(? AS DECIMAL(38, scale)) or CAST(? AS DOUBLE) in the statement.");
+    }
+    if (number == Math.rint(number)) {
       return new Literal(DataType.BIGINT, number.longValue());
     }
     BigDecimal decimal = new BigDecimal(number, DOUBLE_DIGITS).stripTrailingZeros();

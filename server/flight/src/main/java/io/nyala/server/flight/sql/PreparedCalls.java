@@ -3,14 +3,18 @@ package io.nyala.server.flight.sql;
 import com.google.protobuf.ByteString;
 import io.nyala.planner.context.ParameterTypes;
 import io.nyala.planner.parser.reader.StatementOutline;
+import io.nyala.server.flight.FlightCaller;
 import io.nyala.server.flight.arrow.ArrowSchemas;
 import io.nyala.server.flight.arrow.TimestampUnit;
+import io.nyala.server.flight.sql.ParameterBinding.BoundRows;
 import io.nyala.server.flight.sql.PreparedStatements.PreparedQuery;
 import io.nyala.server.flight.sql.StatementTemplate.BoundStatement;
 import io.nyala.server.operation.VariableSubstitution;
 import io.nyala.server.session.Session;
 import io.nyala.server.statement.ResultSchema;
+import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.Sha256;
 import io.nyala.spi.type.DataType;
 import java.util.Collections;
 import java.util.Iterator;
@@ -78,13 +82,12 @@ record PreparedCalls(ClientSessions sessions, StatementCalls statements) {
   void bind(CallContext context, ByteString handle, FlightStream values) {
     PreparedStatements prepared = sessions.client(context).prepared();
     List<DataType> types = prepared.require(handle).parameterTypes();
-    try {
-      ParameterBinding.read(values, types)
-          .ifPresent(rows -> prepared.bind(handle, Optional.of(rows)));
-    } catch (RuntimeException e) {
-      prepared.bind(handle, Optional.empty());
-      throw e;
+    prepared.bind(handle, Optional.empty()); // after a failure, the old values must not run again
+    Optional<BoundRows> rows;
+    try (TextReservation memory = sessions.newReservation(FlightCaller.of(context))) {
+      rows = ParameterBinding.read(values, types, memory);
     }
+    prepared.bind(handle, rows.map(BoundRows::literals));
   }
 
   /** Returns the statement that a call of GetFlightInfo runs. */
@@ -112,11 +115,37 @@ record PreparedCalls(ClientSessions sessions, StatementCalls statements) {
   long update(CallContext context, ByteString handle, FlightStream values) {
     PreparedStatements prepared = sessions.client(context).prepared();
     PreparedQuery query = prepared.beginExecution(handle);
-    List<List<String>> rows =
-        ParameterBinding.read(values, query.parameterTypes())
-            .or(query::rows)
-            .orElse(List.of(List.of()));
-    Session session = sessions.session(context);
+    try (TextReservation memory = sessions.newReservation(FlightCaller.of(context))) {
+      Optional<BoundRows> rows = ParameterBinding.read(values, query.parameterTypes(), memory);
+      Optional<String> batch =
+          rows.filter(bound -> bound.followsSchema() && bound.literals().size() > 1)
+              .map(bound -> hashOf(bound.literals()));
+      // For executeBatch() without rows, the JDBC driver sends the rows of the previous batch.
+      if (batch.isPresent() && batch.equals(query.lastBatch())) {
+        throw new NyalaException(
+            ErrorCode.SEMANTIC_ERROR,
+            "The batch has the same rows as the previous batch, and has not run. The JDBC driver repeats a batch if executeBatch is called without new rows, so skip that call. To run the same rows twice, prepare the statement again.");
+      }
+      prepared.recordBatch(handle, Optional.empty());
+      long changedRows =
+          runBatch(
+              sessions.session(context),
+              query,
+              rows.map(BoundRows::literals).orElse(List.of(List.of())));
+      prepared.recordBatch(handle, batch);
+      return changedRows;
+    }
+  }
+
+  private static String hashOf(List<List<String>> rows) {
+    String hash = "";
+    for (List<String> row : rows) {
+      hash = Sha256.hex(hash + String.join(",", row));
+    }
+    return hash;
+  }
+
+  private long runBatch(Session session, PreparedQuery query, List<List<String>> rows) {
     long changedRows = 0;
     int finishedRows = 0;
     for (Iterator<BoundStatement> batch = bindRows(session, query, rows); batch.hasNext(); ) {

@@ -2,7 +2,6 @@ package io.nyala.server.flight.sql;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
-import io.nyala.server.statement.SessionMemory;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.type.DataType;
@@ -27,24 +26,30 @@ final class PreparedStatements {
   /** The estimated memory of a value beside its text, in characters. */
   private static final int VALUE_OVERHEAD = 32;
 
+  /** The estimated memory of a statement beside its text, in characters. */
+  private static final int STATEMENT_OVERHEAD = 128;
+
   /**
    * One prepared statement.
    *
    * @param rows the literals that the client has bound, one list for each execution
+   * @param lastBatch identifies the values of the latest update if it has succeeded
    */
   record PreparedQuery(
       String text,
       List<DataType> parameterTypes,
       Optional<List<List<String>>> rows,
-      long executionCount) {
+      long executionCount,
+      Optional<String> lastBatch) {
     long size() {
-      return text.length()
+      return STATEMENT_OVERHEAD
+          + text.length()
           + (long) VALUE_OVERHEAD * parameterTypes.size()
           + rows.orElse(List.of()).stream().mapToLong(PreparedStatements::sizeOfRow).sum();
     }
   }
 
-  private final SessionMemory.Reservation memory;
+  private final TextReservation memory;
 
   /** The statements by handle, least recently used first. */
   @GuardedBy("this")
@@ -53,8 +58,8 @@ final class PreparedStatements {
   @GuardedBy("this")
   private long characters;
 
-  PreparedStatements(SessionMemory memory) {
-    this.memory = memory.newReservation();
+  PreparedStatements(TextReservation memory) {
+    this.memory = memory;
   }
 
   static long sizeOfRow(List<String> literals) {
@@ -62,13 +67,16 @@ final class PreparedStatements {
   }
 
   synchronized void add(ByteString handle, String text, List<DataType> parameterTypes) {
-    put(handle, new PreparedQuery(text, parameterTypes, Optional.empty(), 0));
+    put(handle, new PreparedQuery(text, parameterTypes, Optional.empty(), 0, Optional.empty()));
   }
 
   /** Replaces the values of a statement. Without values, the statement cannot run. */
   synchronized void bind(ByteString handle, Optional<List<List<String>>> rows) {
     PreparedQuery old = require(handle);
-    put(handle, new PreparedQuery(old.text(), old.parameterTypes(), rows, old.executionCount()));
+    put(
+        handle,
+        new PreparedQuery(
+            old.text(), old.parameterTypes(), rows, old.executionCount(), old.lastBatch()));
   }
 
   /** Returns a statement that is about to run. */
@@ -76,8 +84,21 @@ final class PreparedStatements {
     PreparedQuery old = require(handle);
     statements.put(
         handle,
-        new PreparedQuery(old.text(), old.parameterTypes(), old.rows(), old.executionCount() + 1));
+        new PreparedQuery(
+            old.text(),
+            old.parameterTypes(),
+            old.rows(),
+            old.executionCount() + 1,
+            old.lastBatch()));
     return old;
+  }
+
+  synchronized void recordBatch(ByteString handle, Optional<String> batch) {
+    statements.computeIfPresent(
+        handle,
+        (key, old) ->
+            new PreparedQuery(
+                old.text(), old.parameterTypes(), old.rows(), old.executionCount(), batch));
   }
 
   synchronized PreparedQuery require(ByteString handle) {

@@ -21,7 +21,7 @@ record StatementCalls(ProducerServices services) {
   /** Starts a statement, and returns without waiting. */
   Operation start(Session session, String text) {
     requireCallIsOpen();
-    services.sessions().drainGate().checkNewStatement(session, false);
+
     return services.operations().start(session, StatementRequest.of(text, true, Duration.ZERO));
   }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.nyala.server.flight.SharedLimit;
 import io.nyala.server.flight.sql.StatementTemplate.BoundStatement;
-import io.nyala.server.statement.SessionMemory;
 import io.nyala.spi.type.DataType;
 import java.util.Collections;
 import java.util.Iterator;
@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class PreparedStatementsTest {
   @Test
   void statementsThatTheJdbcDriverForgetsDoNotDisplaceOthers() {
-    PreparedStatements statements = new PreparedStatements(new SessionMemory(100_000));
+    PreparedStatements statements =
+        new PreparedStatements(new TextReservation(new SharedLimit(400_000), "alice"));
     ByteString kept = ByteString.copyFromUtf8("kept");
     statements.add(kept, "SELECT ?", List.of(DataType.INT));
     for (int i = 0; i < 20 * PreparedStatements.MAX_STATEMENTS; i++) {
@@ -28,6 +29,29 @@ final class PreparedStatementsTest {
     assertThat(statements.require(kept).text()).isEqualTo("SELECT ?");
     assertThatThrownBy(() -> statements.require(ByteString.copyFromUtf8("h0")))
         .hasMessageContaining("Prepare it again");
+  }
+
+  @Test
+  void theSessionsOfOneUserLeaveMemoryForOthers() {
+    SharedLimit limit = new SharedLimit(100_000);
+    ByteString handle = ByteString.copyFromUtf8("h");
+    String text = "x".repeat(20_000);
+    PreparedStatements first = new PreparedStatements(new TextReservation(limit, "alice"));
+    first.add(handle, text + text, List.of());
+    PreparedStatements second = new PreparedStatements(new TextReservation(limit, "alice"));
+    assertThatThrownBy(() -> second.add(handle, text, List.of()))
+        .hasMessageContaining("Close statements");
+    new PreparedStatements(new TextReservation(limit, "bob")).add(handle, text, List.of());
+    first.close();
+    second.add(handle, text, List.of());
+  }
+
+  @Test
+  void aHugeStatementIsRefusedBeforeItIsSplit() {
+    for (String sql :
+        List.of("?,".repeat(100_001), "(".repeat(1_001) + "?", "?" + " ".repeat(4 << 20))) {
+      assertThatThrownBy(() -> StatementTemplate.parse(sql)).hasMessageContaining("Split it");
+    }
   }
 
   @ParameterizedTest
