@@ -8,6 +8,7 @@ import io.nyala.server.operation.Operation;
 import io.nyala.server.operation.OperationService;
 import io.nyala.server.operation.ResultPage;
 import io.nyala.server.session.SessionRegistry;
+import io.nyala.spi.error.NyalaException;
 import java.time.InstantSource;
 
 /** The services that Flight SQL shares with the Thrift endpoint. */
@@ -36,6 +37,11 @@ public record ProducerServices(
   /** Fetches the next rows. The operation checks the privileges with the user's current groups. */
   ResultPage fetch(Operation operation, long maxRows, long maxBytes) {
     operation.session().renewIdentity(identities::withCurrentGroups);
-    return operation.fetch(false, maxRows, maxBytes);
+    try {
+      return operation.fetch(false, maxRows, maxBytes);
+    } catch (NyalaException e) {
+      // If the query has failed just now, the fetch reports only a wrong state.
+      throw operation.failure().orElse(e);
+    }
   }
 }
