@@ -31,9 +31,9 @@ record PandasMeasurement(Sandbox sandbox, List<Long> serverProcesses, Duration d
   private static final String QUERY = "SELECT * FROM tpch.lineitem";
 
   private static final int MAX_ROUNDS = 10;
-  private static final double SETTLED_JIT_SHARE = 0.1;
+  private static final double SETTLED_JIT_SHARE = 0.15;
 
-  /** The cost of a round, and the part of the cost that the JIT compilers took. */
+  /** The cost of a round, and the part of the servers' cost that the JIT compilers took. */
   private record Round(Result cost, double jitShare) {}
 
   private record ClientResult(Result cost, String digest) {}
@@ -96,7 +96,7 @@ record PandasMeasurement(Sandbox sandbox, List<Long> serverProcesses, Duration d
         rounds++;
         System.err.printf(
             Locale.ROOT,
-            "  %s, round %d: %.2f microseconds per row, %.0f %% in JIT compilers%n",
+            "  %s, round %d: %.2f microseconds per row, %.0f %% of the servers' time in JIT compilers%n",
             client,
             rounds,
             1e6 / round.cost.rowsPerCpuSecond(),
@@ -127,7 +127,7 @@ record PandasMeasurement(Sandbox sandbox, List<Long> serverProcesses, Duration d
     return new Round(
         new Result(
             rows, (double) clientNanos / (double) allRows, (double) serverNanos / (double) allRows),
-        (double) jitNanos / (double) (clientNanos + serverNanos));
+        (double) jitNanos / (double) serverNanos);
   }
 
   private static String ask(String request, Writer requests, BufferedReader answers)
