@@ -41,6 +41,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /**
@@ -175,6 +177,35 @@ class PlainCellsTest {
       importedCount += general.size() > 1000 ? 1 : 0;
     }
     assertThat(importedCount).isGreaterThan(caseCount / 2);
+  }
+
+  /** Each late value changes the result, although it closely resembles all earlier values. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      11                  | 01
+      11                  | 1111111111111111
+      1.5                 | 1.55
+      1.1                 | 1.10
+      1,2345              | 1,0345
+      1,2                 | 2,1
+      0.12345678901234566 | 0.12345678901234567
+      2024-01-31          | 2024-02-31
+      2024-01-31 10:00:00 | 2024-01-31 10:00:00Z
+      11/11/2024          | 11/12/2024
+      11/12/2024          | 13/12/2024
+      """)
+  void noticesOneLateValue(String usual, String late) throws IOException {
+    Path file = directory.resolve("a.csv");
+    String rows =
+        "k,v\n" + ("r," + (usual.contains(",") ? '"' + usual + '"' : usual) + "\n").repeat(1100);
+    List<String> before = importFile(Files.writeString(file, rows), "", List.of(), false);
+    Files.writeString(file, rows + "r," + (late.contains(",") ? '"' + late + '"' : late) + "\n");
+    List<String> after = importFile(file, "", List.of(), false);
+    assertThat(after).isEqualTo(importFile(file, "", List.of(), true));
+    assertThat(after.subList(0, 3)).isNotEqualTo(before.subList(0, 3));
   }
 
   /** Returns a file whose first 1,100 values are alike. Later values bring new evidence. */
