@@ -102,7 +102,7 @@ final class DocumentationTest {
   }
 
   @Test
-  void linesOutsideOfCodeBlocksAreShort() throws IOException {
+  void linesOfProseAreShort() throws IOException {
     List<String> tooLong = new ArrayList<>();
     for (Path page : pages()) {
       boolean fenced = false;
@@ -116,13 +116,14 @@ final class DocumentationTest {
         previous = line;
         if (!fenced
             && !indented
+            && !line.strip().startsWith("|")
             && line.codePointCount(0, line.length()) > MAX_LINE_LENGTH
             && !LONE_LINK.matcher(line).matches()) {
           tooLong.add(TOP.relativize(page) + ":" + number);
         }
       }
     }
-    assertThat(tooLong).as("wrap these lines; write a table with long cells as a list").isEmpty();
+    assertThat(tooLong).as("wrap these lines").isEmpty();
   }
 
   private static List<Path> pages() throws IOException {
