@@ -35,6 +35,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -453,5 +455,41 @@ final class LoadDataLocalTest {
     assertRefused("readable", "rows.parquet", "PAR1\25\4\25PAR1".getBytes(UTF_8), "Parquet");
     assertThat(run("select count(*) from readable")).containsExactly("15000");
     assertThat(run("select count(*) from readable_buckets")).containsExactly("0");
+  }
+
+  @Test
+  void aTextTableTakesUnusualTextThatItCanRead() throws SQLException, IOException {
+    run("create table unusual (a string, b string)" + CSV);
+    Map<String, byte[]> contents = new HashMap<>();
+    for (String line : List.of("Köln,1", "PK,1", "BZh9,1", "PAR1,1", "a\0b,\0")) {
+      contents.put(contents.size() + ".csv", (line + "\n").getBytes(StandardCharsets.ISO_8859_1));
+    }
+    contents.put("empty.csv", new byte[0]);
+    ByteArrayOutputStream members = new ByteArrayOutputStream();
+    members.write(compress(".gz", "a,1\n".getBytes(UTF_8)));
+    members.write(compress(".gz", "b,2\n".getBytes(UTF_8)));
+    contents.put("members.gz", members.toByteArray());
+    // The length of this block has the bytes of a line of UTF-16.
+    contents.put("block.snappy", compress(".snappy", "x".repeat(0x1000A).getBytes(UTF_8)));
+    // The check leaves out a frame with a window of 128 MiB, and queries read it.
+    contents.put("window.zst", HexFormat.of().parseHex("28b52ffd0088110000" + "610a"));
+    for (Map.Entry<String, byte[]> content : contents.entrySet()) {
+      Path file = Files.write(files.resolve(content.getKey()), content.getValue());
+      run(load(content.getKey(), "into table unusual"));
+      Files.delete(file);
+    }
+    assertThat(run("select count(*) from unusual")).containsExactly("9");
+  }
+
+  /** These codecs would take the first letters for the length of a block, and allocate 2 GB. */
+  @Test
+  void textUnderTheNameOfABlockCodecIsRefused() throws SQLException, IOException {
+    run("create table blocks (a string, b string)" + CSV);
+    for (String extension : List.of(".snappy", ".lz4", ".lzo_deflate")) {
+      assertRefused("blocks", "plain" + extension, "the_zone,n\n1,2\n".getBytes(UTF_8), "damaged");
+      byte[] packed = compress(extension, "a,b\n".repeat(100).getBytes(UTF_8));
+      assertRefused(
+          "blocks", "cut" + extension, Arrays.copyOf(packed, packed.length - 1), "damaged");
+    }
   }
 }

@@ -1,5 +1,8 @@
 package io.nyala.storage.load;
 
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdIOException;
+import com.github.luben.zstd.ZstdInputStream;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
@@ -39,6 +42,18 @@ final class UploadedTextCheck {
   private static final int MAX_COMPRESSION_RATIO = 30;
 
   private static final long SHARED_ALLOWANCE_BYTES = 256 << 20;
+
+  /**
+   * Limits the memory of a check to 8 MiB for a window of zstd, or for a block of Snappy, LZ4 or
+   * raw LZO. The rest of a file that needs more stays unchecked.
+   */
+  private static final int MAX_MEMORY_LOG = 23;
+
+  /** No writer makes such blocks, but four bytes of plain text give a greater length. */
+  private static final long IMPOSSIBLE_BLOCK_BYTES = 128 << 20;
+
+  /** These codecs have no magic bytes. Their files begin with the length of a block. */
+  private static final Pattern BLOCK_CODEC = Pattern.compile("(?s).*\\.(snappy|lz4|lzo_deflate)");
 
   /** Decompressing bzip2 is about this much slower. Its end marker reveals a truncated file. */
   private static final int BZIP2_COST_FACTOR = 16;
@@ -106,7 +121,9 @@ final class UploadedTextCheck {
     Path path = new Path(file.path());
     String name = file.name().toLowerCase(Locale.ROOT);
     try (FSDataInputStream in = hdfs.fileSystem(path).open(path)) {
-      requireMatchingName(file, name, signatureOf(in.readNBytes(HEAD_BYTES)));
+      byte[] head = in.readNBytes(HEAD_BYTES);
+      boolean beginsWithLength = head[0] == 0 && BLOCK_CODEC.matcher(name).matches();
+      requireMatchingName(file, name, beginsWithLength ? Optional.empty() : signatureOf(head));
       if (TextFiles.isCompressed(name)) {
         boolean isBzip2 = name.endsWith(".bz2");
         if (isBzip2 && !hasBzip2EndMarker(in, file.bytes())) {
@@ -163,9 +180,13 @@ final class UploadedTextCheck {
   /** Reads the file with the decompressor that queries use. */
   private void decompress(SourceFile file, InputStream in, boolean readsToEnd, int costFactor) {
     Path path = new Path(file.path());
+    boolean hasBlocks = BLOCK_CODEC.matcher(file.name().toLowerCase(Locale.ROOT)).matches();
     try (InputStream content =
         TextCompression.openDecompressingStream(
-            hdfs.configuration(), path, new StoredBytes(in, path))) {
+            hdfs.configuration(), path, new StoredBytes(in, path, hasBlocks))) {
+      if (content instanceof ZstdInputStream zstd) {
+        zstd.setLongMax(MAX_MEMORY_LOG);
+      }
       Optional<Signature> inner = signatureOf(content.readNBytes(HEAD_BYTES));
       if (inner.isPresent()) {
         throw notTextError(file, "has content that is", inner.get());
@@ -180,25 +201,62 @@ final class UploadedTextCheck {
     } catch (NyalaException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      throw damagedError(file);
+      if (!exceedsMemoryLimit(e)) {
+        throw damagedError(file);
+      }
     }
   }
 
-  /** Tells a failure of the file system from a damaged file, by throwing another exception. */
+  private static boolean exceedsMemoryLimit(Exception e) {
+    return e instanceof LargeBlockException
+        || (e instanceof ZstdIOException zstd
+            && zstd.getErrorCode() == Zstd.errFrameParameterWindowTooLarge());
+  }
+
+  private static final class LargeBlockException extends IOException {
+    private static final long serialVersionUID = 1;
+  }
+
+  /**
+   * Tells a failure of the file system from a damaged file, by throwing another exception. Checks
+   * the lengths of blocks before the decompressor allocates them. The decompressors of blocks read
+   * lengths byte by byte, and everything else in bulk.
+   */
   private static final class StoredBytes extends FilterInputStream {
     private final Path path;
+    private final boolean hasBlocks;
+    private int blockLength;
+    private long singleReads;
 
-    StoredBytes(InputStream in, Path path) {
+    StoredBytes(InputStream in, Path path, boolean hasBlocks) {
       super(new BufferedInputStream(in, BUFFER_BYTES));
       this.path = path;
+      this.hasBlocks = hasBlocks;
     }
 
     @Override
-    public int read() {
+    public int read() throws IOException {
+      int next;
       try {
-        return in.read();
+        next = in.read();
       } catch (IOException e) {
         throw HdfsAccess.storageError("read", path, e);
+      }
+      if (hasBlocks && next >= 0) {
+        blockLength = blockLength << Byte.SIZE | next;
+        if (++singleReads % Integer.BYTES == 0) {
+          checkBlockLength(Integer.toUnsignedLong(blockLength));
+        }
+      }
+      return next;
+    }
+
+    private static void checkBlockLength(long length) throws IOException {
+      if (length >= IMPOSSIBLE_BLOCK_BYTES) {
+        throw new IOException("A block has " + length + " bytes");
+      }
+      if (length > 1 << MAX_MEMORY_LOG) {
+        throw new LargeBlockException();
       }
     }
 
