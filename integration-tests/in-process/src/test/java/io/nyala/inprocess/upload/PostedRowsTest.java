@@ -465,6 +465,23 @@ final class PostedRowsTest {
   }
 
   @Test
+  void theVersionOfLogstashFillsNoColumn() {
+    sql("create table releases (id int, version string) stored as orc");
+    assertThat(post("releases?unknown=ignore", "{\"id\":1,\"@version\":\"1\"}")).startsWith("200 ");
+    assertThat(sql("select count(version) from releases")).containsExactly("0");
+  }
+
+  @Test
+  void twoSimilarNamesForOneColumnAreRefused() {
+    assertThat(postCsv("unknown=ignore", "Sold On,sold-on\na,b\n"))
+        .startsWith("400 ")
+        .contains("sold_on");
+    assertThat(postText("unknown=ignore", JSON, "{\"soldOn\":1,\"sold-on\":2}".getBytes(UTF_8)))
+        .startsWith("400 ")
+        .contains("sold_on");
+  }
+
+  @Test
   void readsOtherLineEndsQuotesAndEscapes() {
     assertThat(postCsv("", "id,sold_on\r1,\"a\rb\"\r,\r,,,\r\\N,\r2,c"))
         .isEqualTo("-=- 1=a\rb 2=c");

@@ -4,10 +4,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** Matches the names that a client posts to the columns of a table or the fields of a struct. */
 final class PostedNames {
   static final int UNKNOWN = -1;
+
+  /** Logstash adds these fields to events. They describe the event's format and are not data. */
+  private static final Set<String> LOGSTASH_FIELDS = Set.of("@version", "@metadata");
 
   private final Map<String, Integer> indexByName = new HashMap<>();
   private final Map<String, Integer> indexBySimplifiedName = new HashMap<>();
@@ -30,7 +34,9 @@ final class PostedNames {
    * {@code Sold On}, {@code soldOn} and {@code @sold_on} are similar to {@code sold_on}.
    */
   int indexOfSimilar(String posted) {
-    return indexBySimplifiedName.getOrDefault(simplify(posted), UNKNOWN);
+    return LOGSTASH_FIELDS.contains(posted)
+        ? UNKNOWN
+        : indexBySimplifiedName.getOrDefault(simplify(posted), UNKNOWN);
   }
 
   /** Keeps a leading underscore, because {@code _id} is a sender's own field and not {@code id}. */
