@@ -33,6 +33,9 @@ public final class ExportedColumn {
   /** The number of decimals of the first number; -1 before. */
   private int scale = -1;
 
+  /** Whether a number has a point that cannot separate thousands, as in 1.5 or 0.125. */
+  private boolean hasClearDecimalPoint;
+
   private static byte[] ascii(String text) {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
@@ -97,6 +100,7 @@ public final class ExportedColumn {
     if (decimals == 0) {
       return 0;
     }
+    hasClearDecimalPoint |= decimals != 3 || after < end || point - start > 3 || data[start] == '0';
     if (after == end) {
       // Java writes no trailing zeros, apart from a single decimal.
       return exactIfScaleIs(decimals)
@@ -133,6 +137,15 @@ public final class ExportedColumn {
   /** Returns whether the column has values, and all of them are numbers. */
   public boolean isNumeric() {
     return possible != ANY && (possible & (EXACT_NUMBER | FLOATING_POINT)) != 0;
+  }
+
+  public boolean hasClearDecimalPoint() {
+    return hasClearDecimalPoint;
+  }
+
+  /** Returns whether the column has numbers with a point, such as 1.250 or 1.5. */
+  public boolean hasPoints() {
+    return isNumeric() && scale > 0;
   }
 
   /** Returns whether the column has values, and could have one such as true or NaN. */

@@ -112,15 +112,28 @@ final class ExportRecognizer {
         && !(given.guessesNothing && (isForExcel || csv.isDistinctive()))) {
       return options;
     }
-    boolean skips = given.extraRows == ReadOptions.ExtraRows.SKIP;
-    boolean mayAsk = given.extraRows == null && !given.guessesNothing && !hasTableColumns;
-    if ((skips || mayAsk) && endsWithTotal(csv, given) && (skips || asksToSkipTotal(csv, file))) {
-      file.fileConsole().note("Skipped line " + csv.lastLine() + " as a total");
-      options.skippedLines = new HashSet<>(given.skippedLines);
-      options.skippedLines.add(csv.lastLine());
-      options.extraRows = ReadOptions.ExtraRows.KEEP;
-    } else if (skips) {
+    boolean mayAsk = !given.guessesNothing && !hasTableColumns;
+    if (mayAsk && csv.mayHaveThousands() && !given.values.givesDecimalMark()) {
       return options;
+    }
+    boolean skips = given.extraRows == ReadOptions.ExtraRows.SKIP;
+    if (skips || (given.extraRows == null && !given.guessesNothing)) {
+      ExportedCsv.Totals totals = csv.findTotals(LayoutWords::mentionsTotal);
+      List<Long> open = totals.lines().stream().filter(line -> isUndecided(line, given)).toList();
+      if (!open.isEmpty() && !skips) {
+        skips = asksToSkip(totals, open, mayAsk, file.fileConsole());
+      }
+      if (skips && (open.isEmpty() || !totals.isComplete())) {
+        options.extraRows = ReadOptions.ExtraRows.SKIP;
+        return options; // The rules for all files find more kinds of extra rows.
+      }
+      if (skips) {
+        file.fileConsole()
+            .note("Skipped line " + open.get(0) + " as a total" + furtherTotals(open));
+        options.skippedLines = new HashSet<>(given.skippedLines);
+        options.skippedLines.addAll(open);
+        options.extraRows = ReadOptions.ExtraRows.KEEP;
+      }
     }
     options.guessesNothing = true;
     options.separator = String.valueOf(csv.separator());
@@ -153,24 +166,41 @@ final class ExportRecognizer {
     return false;
   }
 
-  private static boolean endsWithTotal(ExportedCsv csv, ReadOptions given) throws IOException {
-    return !given.skippedLines.contains(csv.lastLine())
-        && !given.layout.keptLines.contains(csv.lastLine())
-        && csv.lastLine() <= given.layout.lines.last()
-        && csv.lastTexts().stream().anyMatch(LayoutWords::mentionsTotal)
-        && csv.endsWithSum();
+  private static boolean isUndecided(long line, ReadOptions given) {
+    return !given.skippedLines.contains(line)
+        && !given.layout.keptLines.contains(line)
+        && line <= given.layout.lines.last();
   }
 
-  private static boolean asksToSkipTotal(ExportedCsv csv, InputFile file) {
-    return file.fileConsole()
-        .ask(
-            "The row in line "
-                + csv.lastLine()
-                + " ("
-                + Printable.quoted(String.join(" | ", csv.lastTexts()))
-                + ") may be a total",
-            List.of(
-                new ConsolePrompter.Choice<>("it is data", "--extra-rows keep", false),
-                new ConsolePrompter.Choice<>("leave it out", "--extra-rows skip", true)));
+  private static String furtherTotals(List<Long> lines) {
+    return lines.size() == 1
+        ? ""
+        : ", like " + Printable.countWithNoun(lines.size() - 1L, "later row");
+  }
+
+  /**
+   * Returns whether the user wants to leave out the totals.
+   *
+   * @param mayAsk false if the file fits the table, so that all its rows must arrive
+   */
+  private static boolean asksToSkip(
+      ExportedCsv.Totals totals, List<Long> lines, boolean mayAsk, ConsolePrompter console) {
+    String fields =
+        lines.get(0).equals(totals.lines().first())
+            ? " (" + Printable.quoted(String.join(" | ", totals.example())) + ")"
+            : "";
+    String doubt =
+        "The row in line " + lines.get(0) + fields + " may be a total" + furtherTotals(lines);
+    if (!mayAsk) {
+      console.note(
+          doubt
+              + ". It is imported, because the file has the form of an export of this table. --extra-rows skip leaves it out");
+      return false;
+    }
+    return console.ask(
+        doubt,
+        List.of(
+            new ConsolePrompter.Choice<>("it is data", "--extra-rows keep", false),
+            new ConsolePrompter.Choice<>("leave it out", "--extra-rows skip", true)));
   }
 }

@@ -12,7 +12,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +29,19 @@ public final class ExportedCsv {
   private static final List<Character> SEPARATORS = List.of(',', '\t', ';', '|', '\001');
   private static final Set<String> WORDS_OF_VALUES = Set.of("true", "false", "NaN", "Infinity");
 
+  private static final Set<String> WORDS_FOR_NULL = Set.of("NULL", "NA");
+
+  /** The share by which a labelled total may differ from the sum, because values are rounded. */
+  private static final double ROUNDING = 0.005;
+
+  private static final double EXACT = 1e-6;
+
   private final InputFile file;
   private final Charset encoding;
   private final char separator;
   private final List<String> headings = new ArrayList<>();
   private final List<ExportedColumn> columns = new ArrayList<>();
+  private List<String> firstTexts = List.of();
   private @Nullable CsvRow lastRow;
   private boolean hasBareWordsAsHeading;
   private boolean hasBareHeading;
@@ -86,6 +99,9 @@ public final class ExportedCsv {
       for (CsvRow row = rows.next(); row != null; row = rows.next()) {
         if (!addRow(row) || (hasBareWordsAsHeading && hasBareValue)) {
           return false;
+        }
+        if (lastRow == null) {
+          firstTexts = row.texts();
         }
         lastRow = row;
       }
@@ -165,37 +181,125 @@ public final class ExportedCsv {
   }
 
   private boolean mayBeValue(int heading) {
-    return WORDS_OF_VALUES.contains(headings.get(heading)) && columns.get(heading).hasWords();
+    return WORDS_FOR_NULL.contains(headings.get(heading))
+        || (WORDS_OF_VALUES.contains(headings.get(heading)) && columns.get(heading).hasWords());
   }
 
-  /** Returns the line of the last row; 0 if the file has only its header. */
-  public long lastLine() {
-    return lastRow == null ? 0 : lastRow.line();
+  /** Returns whether the points in numbers may separate thousands, as they do in German files. */
+  public boolean mayHaveThousands() {
+    return separator == ';'
+        && columns.stream().anyMatch(ExportedColumn::hasPoints)
+        && columns.stream().noneMatch(ExportedColumn::hasClearDecimalPoint);
   }
 
-  /** Returns the fields of the last row; none if the file has only its header. */
-  public List<String> lastTexts() {
-    return lastRow == null ? List.of() : lastRow.texts();
-  }
+  /**
+   * The rows that hold the sums of other rows.
+   *
+   * @param example the fields of the row in the first of the lines
+   * @param isComplete whether all rows with the label of a total are among them
+   */
+  public record Totals(SortedSet<Long> lines, List<String> example, boolean isComplete) {}
 
-  /** Returns whether a number of the last row is the sum of its column. Reads the file again. */
-  public boolean endsWithSum() throws IOException {
-    double[] sums = new double[columns.size()];
+  /**
+   * Finds the totals and subtotals of a file whose first or last row is a total. Reads the file
+   * again if one of these rows has a label, or if the last row has no text.
+   */
+  public Totals findTotals(Predicate<String> isLabel) throws IOException {
+    boolean beginsWithLabel = firstTexts.stream().anyMatch(isLabel);
+    if (lastRow == null
+        || !(beginsWithLabel || lacksText(lastRow) || lastRow.texts().stream().anyMatch(isLabel))) {
+      return new Totals(new TreeSet<>(), List.of(), true);
+    }
+    SortedSet<Long> lines = new TreeSet<>();
+    List<String> example = List.of();
+    long labelCount = 0;
+    long firstLine = 0;
+    Sums[] sums = Stream.generate(Sums::new).limit(columns.size()).toArray(Sums[]::new);
     try (InputStream in = Utf8Stream.open(file, encoding)) {
       CsvTokenizer rows = tokenize(in);
       rows.next();
       for (CsvRow row = rows.next(); row != null; row = rows.next()) {
+        boolean hasLabel = hasLabel(row, isLabel);
+        boolean isBareLastRow = row.line() == lastRow.line() && lacksText(row);
+        boolean isTotal = false;
         for (int i = 0; i < sums.length; i++) {
           double value = numberOf(row, i);
-          if (row.line() == lastLine() && value != 0 && Math.abs(sums[i] / value - 1) < 1e-6) {
-            return true;
-          }
-          sums[i] += value;
+          isTotal |=
+              hasLabel ? sums[i].hasSum(value) : isBareLastRow && sums[i].hasUnlabelledSum(value);
+          sums[i].add(value, hasLabel, firstLine == 0);
+        }
+        firstLine = firstLine == 0 ? row.line() : firstLine;
+        labelCount += hasLabel || isTotal ? 1 : 0;
+        if (isTotal) {
+          example = lines.isEmpty() ? row.texts() : example;
+          lines.add(row.line());
         }
       }
-      return false;
     } catch (CsvTokenizer.SyntaxException e) {
       throw new IOException("it has changed while it was read", e);
+    }
+    if (beginsWithLabel && Stream.of(sums).anyMatch(Sums::beginsWithSum)) {
+      lines.add(firstLine);
+      example = firstTexts;
+    } else if (!lines.contains(lastRow.line())) {
+      lines.clear();
+    }
+    return new Totals(lines, example, lines.size() == labelCount);
+  }
+
+  private static boolean hasLabel(CsvRow row, Predicate<String> isLabel) {
+    return IntStream.range(0, row.size())
+        .anyMatch(i -> row.isQuoted(i) && isLabel.test(row.text(i)));
+  }
+
+  /** Returns whether the file has text columns, and the row leaves all of them empty. */
+  private boolean lacksText(CsvRow row) {
+    return columns.stream().anyMatch(ExportedColumn::isText)
+        && IntStream.range(0, row.size())
+            .noneMatch(i -> columns.get(i).isText() && row.end(i) > row.start(i));
+  }
+
+  /** The sums of one column over the rows that have been read. */
+  private static final class Sums {
+    private double first;
+    private double largestAfterFirst;
+    private double all;
+    private double unlabelled;
+    private double sinceLabel;
+
+    void add(double value, boolean hasLabel, boolean isFirst) {
+      first = isFirst ? value : first;
+      largestAfterFirst = isFirst ? 0 : Math.max(largestAfterFirst, Math.abs(value));
+      all += value;
+      unlabelled += hasLabel ? 0 : value;
+      sinceLabel = hasLabel ? 0 : sinceLabel + value;
+    }
+
+    boolean hasSum(double value) {
+      double tolerance =
+          exceeds(value, largestAfterFirst) && exceeds(value, first) ? ROUNDING : EXACT;
+      return DoubleStream.of(all, unlabelled, sinceLabel)
+          .anyMatch(sum -> isNear(sum, value, tolerance));
+    }
+
+    boolean hasUnlabelledSum(double value) {
+      return exceeds(value, largestAfterFirst)
+          && exceeds(value, first)
+          && isNear(all, value, EXACT);
+    }
+
+    boolean beginsWithSum() {
+      return exceeds(first, largestAfterFirst)
+          && (isNear(all - first, first, ROUNDING) || isNear(unlabelled, first, ROUNDING));
+    }
+
+    /** Returns false for a value that only repeats another, beside which the rest is small. */
+    private static boolean exceeds(double value, double other) {
+      return Math.abs(value) > Math.abs(other) * (1 + 2 * ROUNDING);
+    }
+
+    private static boolean isNear(double sum, double value, double tolerance) {
+      return Math.abs(sum / value - 1) < tolerance;
     }
   }
 

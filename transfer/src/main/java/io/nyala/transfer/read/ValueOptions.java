@@ -86,6 +86,10 @@ public final class ValueOptions {
         .toList();
   }
 
+  public boolean givesDecimalMark() {
+    return !decimalMarks.isEmpty();
+  }
+
   /** Returns whether an option gives a notation other than the decimal point and ISO dates. */
   boolean givesOtherNotation() {
     return decimalMarks.stream().anyMatch(mark -> mark.value() != DecimalMark.POINT)

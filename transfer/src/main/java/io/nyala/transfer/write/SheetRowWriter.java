@@ -90,11 +90,6 @@ final class SheetRowWriter implements RowWriter {
     if (columns.size() > limits.getMaxColumns()) {
       throw tooLargeError(Printable.countWithNoun(limits.getMaxColumns(), "column"));
     }
-    if (workbook instanceof HSSFWorkbook binary) {
-      WorkbookMark.write(binary, columns);
-    } else {
-      WorkbookMark.write((SXSSFWorkbook) workbook, columns);
-    }
     sheet.setDefaultColumnWidth(COLUMN_WIDTH);
     Row header = sheet.createRow(rowCount++);
     for (int i = 0; i < columns.size(); i++) {
@@ -192,6 +187,11 @@ final class SheetRowWriter implements RowWriter {
 
   @Override
   public void finish() throws IOException {
+    if (workbook instanceof HSSFWorkbook binary) {
+      WorkbookMark.write(binary, columns);
+    } else {
+      WorkbookMark.write((SXSSFWorkbook) workbook, columns);
+    }
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
       workbook.write(out);
     }

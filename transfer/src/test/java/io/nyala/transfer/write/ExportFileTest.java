@@ -341,6 +341,67 @@ class ExportFileTest {
     assertThat(ImportResult.of(csv, "--extra-rows", "skip").rows()).hasSize(2);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"a.xlsx", "a.xls"})
+  void aTotalThatALibraryAddsToAnExportedWorkbookIsNoticed(String name)
+      throws IOException, SQLException {
+    List<Column> columns = ImportResult.table("region string", "amount int");
+    Path file = export(name, columns, rows(columns, row("North", "10"), row("South", "25")));
+    try (Workbook workbook =
+            WorkbookFactory.create(new ByteArrayInputStream(Files.readAllBytes(file)));
+        OutputStream out = Files.newOutputStream(file)) {
+      Row total = workbook.getSheetAt(0).createRow(3);
+      total.createCell(0).setCellValue("Total");
+      total.createCell(1).setCellValue(35);
+      workbook.write(out);
+    }
+    assertThatThrownBy(() -> ImportResult.of(file)).hasMessageContaining("total");
+  }
+
+  /** Other programs also write headings without quotes above text in quotes. */
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '`',
+      delimiter = '|',
+      textBlock =
+          """
+          "Total",35/"a",10/"b",25 | 3 | 2
+          "a",10/"b",25/,35 | 3 | 2
+          "a",10.4/"b",25.3/"Total",35.8 | 3 | 2
+          "a",10/"b",25/"Subtotal",35/"c",7/"d",9/"Subtotal",16/"Total",51 | 7 | 4
+          "a",10/"b",25/"Total",35/"c",7/"d",9/"Total",16 | 6 | 4
+          """)
+  void totalsInTheFormOfAnExportAreAQuestion(String lines, int all, int data) throws IOException {
+    Path file =
+        Files.writeString(directory.resolve("a.csv"), "shop,n\n" + lines.replace('/', '\n'));
+    assertThatThrownBy(() -> ImportResult.of(file)).hasMessageContaining("may be a total");
+    assertThat(ImportResult.of(file, "--extra-rows", "keep").rows()).hasSize(all);
+    assertThat(ImportResult.of(file, "--extra-rows", "skip").rows()).hasSize(data);
+    ImportResult appended =
+        ImportResult.of(
+            List.of(file),
+            ImportResult.table("shop string", lines.contains(".") ? "n double" : "n int"),
+            null);
+    assertThat(appended.rows()).hasSize(all);
+    assertThat(appended.output()).contains("may be a total");
+  }
+
+  @Test
+  void theFormOfAnExportDoesNotSettleThousandsOrAMissingHeader() throws IOException {
+    Path german =
+        Files.writeString(
+            directory.resolve("a.csv"), "name;betrag\n\"Ott\";1.250\n\"Alt\";12.375\n");
+    assertThatThrownBy(() -> ImportResult.of(german)).hasMessageContaining("--decimal");
+    assertThat(ImportResult.of(german, "--decimal", "point").rows())
+        .containsExactly("Ott|1.250", "Alt|12.375");
+    assertThat(ImportResult.of(german, "--decimal", "comma").rows())
+        .containsExactly("Ott|1250", "Alt|12375");
+    Path dump =
+        Files.writeString(
+            directory.resolve("b.csv"), "\"Ann Lee\",NULL\n\"Bob Ray\",1\n\"Cy Ng\",2\n");
+    assertThatThrownBy(() -> ImportResult.of(dump)).hasMessageContaining("--header-line");
+  }
+
   @Test
   void aWorkbookThatAnotherProgramHasSavedLosesItsRecordedTypes() throws IOException, SQLException {
     List<Column> columns = ImportResult.table("n tinyint");

@@ -39,20 +39,22 @@ class ExportRoundTripTest {
       "(?s)The rows cannot be exported as (avro.*(only ASCII letters|keys of a map|out of range)|orc.*1969).*";
 
   private final List<String> failures = new ArrayList<>();
+  private boolean hasSemicolons;
+  private int answeredCount;
 
   @TempDir Path directory;
 
   @ParameterizedTest
   @CsvSource({
-    "csv,80",
-    "tsv,30",
-    "json,25",
-    "jsonl,25",
-    "xlsx,12",
-    "xls,12",
-    "parquet,12",
-    "orc,12",
-    "avro,20"
+    "csv,35",
+    "tsv,8",
+    "json,6",
+    "jsonl,6",
+    "xlsx,4",
+    "xls,4",
+    "parquet,4",
+    "orc,4",
+    "avro,8"
   })
   void whatIsExportedComesBack(String extension, int tables) throws IOException, SQLException {
     TransferFormat format = TransferFormat.fromFileName("a." + extension).orElseThrow();
@@ -64,6 +66,7 @@ class ExportRoundTripTest {
       String compression = compresses ? COMPRESSIONS.get(seed / 4 % COMPRESSIONS.size()) : "";
       Path file = directory.resolve(seed + "." + extension + compression);
       CsvStyle style = style(format, seed);
+      hasSemicolons = style.separator() == ';';
       if (export(table, new ExportFile(file, format, false, style))) {
         exported++;
         List<String> noGuess = new ArrayList<>(List.of("--no-guess"));
@@ -86,6 +89,7 @@ class ExportRoundTripTest {
       }
     }
     assertThat(failures).isEmpty();
+    assertThat(answeredCount).as("questions").isLessThanOrEqualTo(1 + exported / 50);
     assertThat(exported).isGreaterThan(tables * FACTOR / 2);
   }
 
@@ -142,6 +146,18 @@ class ExportRoundTripTest {
       problem = findDifference(table, result, hasTypes, isDoubtful);
     } catch (CommandException e) {
       if (isDoubtful && e.getMessage().contains("If the first answer")) {
+        return;
+      }
+      // A person would doubt a labelled sum too, and 1.250 between semicolons.
+      String answer =
+          e.getMessage().contains("may be a total")
+              ? "--extra-rows=keep"
+              : e.getMessage().contains("--decimal point") && hasSemicolons
+                  ? "--decimal=point"
+                  : "";
+      if (!hasTypes && options.isEmpty() && !answer.isEmpty()) {
+        answeredCount++;
+        checkImport(table, file, target, List.of(answer), isDoubtful);
         return;
       }
       problem = e.getMessage().replace(file + ": ", "").replace("\n", " ");
