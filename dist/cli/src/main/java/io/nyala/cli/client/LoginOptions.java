@@ -2,6 +2,7 @@ package io.nyala.cli.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nyala.cli.archive.ClassArchive;
 import io.nyala.jdbc.NyalaDriver;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -176,11 +177,10 @@ public final class LoginOptions {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@" + home + "/conf/jvm/control.options",
                 "-Dnyala.home=" + home,
-                "-Dlog4j2.configurationFile=" + home + "/conf/control-log4j2.xml",
-                "-cp",
-                home + "/lib/control/*",
-                "io.nyala.cli.command.NyalaCommand",
-                "login"));
+                "-Dlog4j2.configurationFile=" + home + "/conf/control-log4j2.xml"));
+    command.addAll(
+        new ClassArchive(Path.of(home), "control").classPathOptions(home + "/lib/control/*"));
+    command.addAll(List.of("io.nyala.cli.command.NyalaCommand", "login"));
     if (dataDirectory != null) {
       command.add("--data-dir=" + dataDirectory);
     }
