@@ -26,12 +26,8 @@ public final class TicketCaches {
 
   private TicketCaches() {}
 
-  /**
-   * Requests a new ticket-granting ticket with the user's keytab, writes it to the user's ticket
-   * cache, and returns the path of the cache.
-   */
-  public static Path refresh(SandboxLayout layout, SandboxPorts ports, String user)
-      throws IOException {
+  /** Returns the keytab of a user. If there is none, the exception names the users. */
+  public static Path requireKeytab(SandboxLayout layout, String user) throws IOException {
     Path keytab = layout.keytab(user);
     if (Files.notExists(keytab)) {
       throw new IOException(
@@ -43,6 +39,16 @@ public final class TicketCaches {
               + new AddedUsers(layout).namesWithSampleUsers()
               + ", or add the user with nyala sandbox add-user");
     }
+    return keytab;
+  }
+
+  /**
+   * Requests a new ticket-granting ticket with the user's keytab, writes it to the user's ticket
+   * cache, and returns the path of the cache.
+   */
+  public static Path refresh(SandboxLayout layout, SandboxPorts ports, String user)
+      throws IOException {
+    Path keytab = requireKeytab(layout, user);
     Path cache = layout.ticketCache(user);
     Path temporaryCache = cache.resolveSibling(cache.getFileName() + ".new");
     Files.deleteIfExists(temporaryCache);

@@ -23,6 +23,15 @@ final class AddedUsersTest {
   }
 
   @Test
+  void anUnknownUserGetsTheNamesOfTheUsers() throws IOException {
+    users.put("sam", List.of());
+    assertThatIOException()
+        .isThrownBy(() -> TicketCaches.requireKeytab(users.layout(), "nobody"))
+        .withMessageContaining("'nobody'")
+        .withMessageContaining("etl, sam");
+  }
+
+  @Test
   void addingAgainReplacesTheGroups() throws IOException {
     users.put("sam", List.of("sales", "leads"));
     users.put("hana", List.of());

@@ -128,7 +128,14 @@ public final class FlightLogins {
   private AcceptedLogin authenticate(Credentials credentials) throws RefusedException {
     Optional<HttpScheme> scheme = findScheme(credentials.scheme());
     if (scheme.isPresent()) {
-      return scheme.get().authenticate(credentials.value());
+      try {
+        return scheme.get().authenticate(credentials.value());
+      } catch (RefusedException e) {
+        throw credentials.scheme().equals(BASIC)
+            ? new RefusedException(
+                String.valueOf(e.getMessage()), "check the user name and the password")
+            : e;
+      }
     }
     throw switch (credentials.scheme()) {
       case BASIC ->

@@ -109,7 +109,7 @@ class FlightLoginsTest {
     assertThat(caller.authority()).isEqualTo(AuthenticatedName.Authority.LDAP);
 
     assertThatThrownBy(() -> client.authenticateBasicToken("bob", "guess"))
-        .hasMessageContaining("refused")
+        .hasMessageContaining("refused: check the user name and the password")
         .hasMessageNotContaining("wrong password");
     assertThat(audit).hasSize(1);
   }

@@ -3,6 +3,7 @@ package io.nyala.sandbox.control.data;
 import io.nyala.cli.JdkKerberos;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxPrincipals;
+import io.nyala.sandbox.control.TicketCaches;
 import java.io.IOException;
 import java.security.PrivilegedActionException;
 import java.security.PrivilegedExceptionAction;
@@ -37,7 +38,7 @@ public final class KerberosUser {
     System.setProperty("java.security.krb5.conf", sandbox.layout().krb5Conf().toString());
     Map<String, String> options = new HashMap<>();
     options.put("useKeyTab", "true");
-    options.put("keyTab", sandbox.layout().keytab(name).toString());
+    options.put("keyTab", TicketCaches.requireKeytab(sandbox.layout(), name).toString());
     options.put("principal", SandboxPrincipals.of(name));
     options.put("storeKey", "true");
     try {
