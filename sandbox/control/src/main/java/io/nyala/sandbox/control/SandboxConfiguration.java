@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 /**
  * Writes every configuration file of a sandbox, Nyala's local test cluster. The files are generated
  * from the sandbox's paths, its ports and the user's settings, and are overwritten at each start.
- * {@code docs/design/processes.md} describes the keys of {@code nyala-site.xml}.
  */
 final class SandboxConfiguration {
   static final int DATA_NODE_COUNT = 4;
