@@ -121,7 +121,7 @@ final class ExportRecognizer {
       ExportedCsv.Totals totals = csv.findTotals(LayoutWords::mentionsTotal);
       List<Long> open = totals.lines().stream().filter(line -> isUndecided(line, given)).toList();
       if (!open.isEmpty() && !skips) {
-        skips = asksToSkip(totals, open, mayAsk, file.fileConsole());
+        skips = asksToSkip(totals, open, file.fileConsole());
       }
       if (skips && (open.isEmpty() || !totals.isComplete())) {
         options.extraRows = ReadOptions.ExtraRows.SKIP;
@@ -179,24 +179,17 @@ final class ExportRecognizer {
   }
 
   /**
-   * Returns whether the user wants to leave out the totals.
-   *
-   * @param mayAsk false if the file fits the table, so that all its rows must arrive
+   * Returns whether the user wants to leave out the totals. It asks even if the file fits the
+   * table, because other programs write the same form as an export.
    */
   private static boolean asksToSkip(
-      ExportedCsv.Totals totals, List<Long> lines, boolean mayAsk, ConsolePrompter console) {
+      ExportedCsv.Totals totals, List<Long> lines, ConsolePrompter console) {
     String fields =
         lines.get(0).equals(totals.lines().first())
             ? " (" + Printable.quoted(String.join(" | ", totals.example())) + ")"
             : "";
     String doubt =
         "The row in line " + lines.get(0) + fields + " may be a total" + furtherTotals(lines);
-    if (!mayAsk) {
-      console.note(
-          doubt
-              + ". It is imported, because the file has the form of an export of this table. --extra-rows skip leaves it out");
-      return false;
-    }
     return console.ask(
         doubt,
         List.of(

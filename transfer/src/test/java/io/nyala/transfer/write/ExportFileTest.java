@@ -329,12 +329,14 @@ class ExportFileTest {
   }
 
   @Test
-  void anExportedTotalIsDataUnlessTheUserSaysOtherwise() throws IOException, SQLException {
+  void anExportedTotalIsNeverDroppedUnasked() throws IOException, SQLException {
     List<Column> columns = ImportResult.table("region string", "note string", "amount int");
     List<@Nullable Object[]> rows =
         rows(columns, row("North", "a", "1"), row("South", "b", "2"), row("Total", null, "3"));
     Path csv = export("a.csv", columns, rows);
-    assertThat(ImportResult.of(List.of(csv), columns, null).rows()).hasSize(3);
+    assertThatThrownBy(() -> ImportResult.of(List.of(csv), columns, null))
+        .hasMessageContaining("may be a total");
+    assertThat(ImportResult.of(List.of(csv), columns, null, "--no-guess").rows()).hasSize(3);
     assertThat(ImportResult.of(export("a.xlsx", columns, rows)).rows()).hasSize(3);
     assertThatThrownBy(() -> ImportResult.of(csv)).hasMessageContaining("may be a total");
     assertThat(ImportResult.of(csv, "--extra-rows", "keep").rows()).hasSize(3);
@@ -377,13 +379,11 @@ class ExportFileTest {
     assertThatThrownBy(() -> ImportResult.of(file)).hasMessageContaining("may be a total");
     assertThat(ImportResult.of(file, "--extra-rows", "keep").rows()).hasSize(all);
     assertThat(ImportResult.of(file, "--extra-rows", "skip").rows()).hasSize(data);
-    ImportResult appended =
-        ImportResult.of(
-            List.of(file),
-            ImportResult.table("shop string", lines.contains(".") ? "n double" : "n int"),
-            null);
-    assertThat(appended.rows()).hasSize(all);
-    assertThat(appended.output()).contains("may be a total");
+    List<Column> table =
+        ImportResult.table("shop string", lines.contains(".") ? "n double" : "n int");
+    assertThatThrownBy(() -> ImportResult.of(List.of(file), table, null))
+        .hasMessageContaining("may be a total");
+    assertThat(ImportResult.of(List.of(file), table, null, "--no-guess").rows()).hasSize(all);
   }
 
   @Test

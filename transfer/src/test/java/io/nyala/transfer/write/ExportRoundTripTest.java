@@ -155,8 +155,11 @@ class ExportRoundTripTest {
               : e.getMessage().contains("--decimal point") && hasSemicolons
                   ? "--decimal=point"
                   : "";
-      if (!hasTypes && options.isEmpty() && !answer.isEmpty()) {
-        answeredCount++;
+      boolean isTotalInText =
+          answer.contains("--extra-rows")
+              && TransferFormat.fromFileName(file).orElseThrow().isText();
+      if ((!hasTypes || isTotalInText) && options.isEmpty() && !answer.isEmpty()) {
+        answeredCount += target.isEmpty() ? 1 : 0;
         checkImport(table, file, target, List.of(answer), isDoubtful);
         return;
       }
