@@ -1,5 +1,5 @@
 -- Three slow queries for the sandbox with its sample data. Run this file as the user admin, and open each of the three
--- queries in the web interface. See query-profiles.md.
+-- queries in the web interface. See sql/tuning.md.
 
 CREATE DATABASE IF NOT EXISTS slow;
 USE slow;

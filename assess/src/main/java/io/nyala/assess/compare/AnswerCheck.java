@@ -216,7 +216,7 @@ final class AnswerCheck {
             new Problem(
                 Judgment.DIFFERENT,
                 cause,
-                "Check that both servers read the same data with the same policies, time zone and dialect. Then look the query's functions up in docs/reference/differences.md",
+                "Check that both servers read the same data with the same policies, time zone and dialect. Then look the query's functions up in docs/sql/differences.md",
                 message
                     + (shape.dependsOnTies()
                         ? "\nTies in the ORDER BY of a window or subquery may be the reason"

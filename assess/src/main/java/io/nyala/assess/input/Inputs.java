@@ -138,7 +138,7 @@ public final class Inputs {
               Step.unreadable(
                   Place.of(file.toString()),
                   "A log has no statements",
-                  "Name a log of the level INFO; docs/assess.md lists the formats",
+                  "Name a log of the level INFO; docs/migration.md lists the formats",
                   ""));
         } else if (!hasStatements) {
           report.note("Logs and JSON files without statements");

@@ -214,7 +214,7 @@ public final class Causes {
         generalize(parts[0], sql),
         hasGeneralRemedy
             ? sentence(parts[1])
-            : "Change the statement; docs/reference/differences.md lists what differs from Hive",
+            : "Change the statement; docs/sql/differences.md lists what differs from Hive",
         hasGeneralRemedy ? parts[0] : message,
         lineOffset);
   }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the constructs that Hive and Nyala both accept, but answer differently. These are the
- * entries of {@code docs/reference/differences.md} that the syntax alone reveals.
+ * entries of {@code docs/sql/differences.md} that the syntax alone reveals.
  */
 public final class KnownDifferences {
   private record Rule<T>(

@@ -53,7 +53,7 @@ class ComparisonBuilderTest {
   }
 
   /**
-   * Lines of {@code differences.tsv}: a pattern for expressions, and the beginning of the item of
+   * Lines of {@code differences.tsv}: a pattern for expressions, and the beginning of the row of
    * differences.md that tells why their answers may differ.
    */
   private static Map<Pattern, String> differences() {
@@ -91,9 +91,9 @@ class ComparisonBuilderTest {
 
   @Test
   void differencesAreDocumented() throws IOException {
-    List<String> lines = Files.readAllLines(Path.of("../../docs/reference/differences.md"));
+    List<String> lines = Files.readAllLines(Path.of("../../docs/sql/differences.md"));
     assertThat(differences().values())
-        .allSatisfy(row -> assertThat(lines).anyMatch(line -> line.startsWith("- **" + row)));
+        .allSatisfy(row -> assertThat(lines).anyMatch(line -> line.startsWith("| " + row)));
   }
 
   @Test

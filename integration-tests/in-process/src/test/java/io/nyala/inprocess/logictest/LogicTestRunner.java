@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the queries of files, or a seeded part of them. Not thread-safe. */
 public final class LogicTestRunner {
-  /** What SQLite and MySQL answer and Hive refuses; see docs/reference/differences.md. */
+  /** What SQLite and MySQL answer and Hive refuses; see docs/sql/differences.md. */
   private static final List<String> REFUSED_BY_HIVE =
       List.of(
           "Expression not in GROUP BY key", // a column that is not grouped, of any row

@@ -16,7 +16,7 @@ import java.util.Map;
 /**
  * Functions and operators of fixed result types, in Hive's and in DuckDB's words: a line each in
  * {@code functions.tsv}. DuckDB's side says by macros and CASE where Hive gives NULL or wraps; what
- * cannot be said so stands in docs/reference/differences.md.
+ * cannot be said so stands in docs/sql/differences.md.
  */
 final class Functions {
   /** What an argument may be. */

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** The manual's table of calls with two meanings is the analyzer's. */
 final class DialectDifferencesTest {
-  private static final Path PAGE = Path.of("../../docs/reference/impala.md");
+  private static final Path PAGE = Path.of("../../docs/sql/impala.md");
   private static final String HEADER = "| call | in Hive | in Impala |\n|---|---|---|\n";
 
   @Test

@@ -114,7 +114,7 @@ final class ConfigurationReference {
         The [table properties](properties.md) `orc.*` and `parquet.*` that control how files are written can also be set in a
         session. The session's value applies to tables that do not have the property.
 
-        [Impala's query options](impala.md#query-options) take effect or give a warning.
+        [Impala's query options](../sql/impala.md#query-options) take effect or give a warning.
 
         Keys of file systems and the metastore, such as `dfs.replication`, give a warning; those of security are refused.
         All other Hive settings tune Hive's own engine. Nyala accepts them and shows them with `SET key`, but they have no

@@ -125,7 +125,7 @@ final class ConfigurationChecks {
     if (ignored.isPresent()) {
       return Finding.warning(
           ignored.get(),
-          "To get Hive's answers, set the key to true. Queries and views can then give other rows than today; read docs/reference/settings.md first.");
+          "To get Hive's answers, set the key to true. Queries and views can then give other rows than today; read \"Site defaults\" in docs/migration.md first.");
     }
     try {
       Map<String, String> applied = new SiteDefaults(hadoop::get).answerSettings();
