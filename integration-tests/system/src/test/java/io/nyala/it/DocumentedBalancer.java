@@ -16,7 +16,7 @@ public final class DocumentedBalancer {
 
   /** Returns the configuration, in which each section lists all the given coordinators. */
   public static String configuration(Path sourceTree, List<Server> servers) throws IOException {
-    String guide = Files.readString(sourceTree.resolve("docs/operations/high-availability.md"));
+    String guide = Files.readString(sourceTree.resolve("docs/operate/availability.md"));
     int start = guide.indexOf("    defaults\n");
     return guide
         .substring(start, guide.indexOf("\n\n", start))

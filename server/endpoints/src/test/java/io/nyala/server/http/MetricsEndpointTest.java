@@ -268,7 +268,7 @@ final class MetricsEndpointTest {
 
   @Test
   void theManualListsExactlyTheMetricsThatExist() throws Exception {
-    String manual = Files.readString(Path.of("../../docs/operations/metrics.md"));
+    String manual = Files.readString(Path.of("../../docs/operate/monitoring.md"));
     assertThat(matches("(nyala_\\w+)", manual))
         .hasSameElementsAs(matches("(?m)^# TYPE (nyala_\\w+)", scrape()));
   }

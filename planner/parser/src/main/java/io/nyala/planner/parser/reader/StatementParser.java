@@ -235,7 +235,7 @@ public final class StatementParser {
     if (WORKLOAD_STATEMENT.matcher(text).lookingAt()) {
       throw TreeReader.notSupported(
           Location.NONE,
-          "Hive's resource plans, with their pools, triggers and mappings. Define pools as docs/operations/pools.md describes, or give a team its pool with nyala tenant apply (docs/operations/tenants.md)");
+          "Hive's resource plans, with their pools, triggers and mappings. Define pools as docs/operate/workload.md describes, or give a team its pool with nyala tenant apply (docs/operate/tenants.md)");
     }
     Matcher explain = EXPLAIN_WITH_NYALA_OPTION.matcher(originalText);
     if (explain.matches()) {

@@ -245,7 +245,7 @@ final class AdministratorTasks {
     appendHeading("Pools for the groups of executors");
     appendExplanation(
         "An executor with a label runs only the queries of pools that name the label. All other queries need an\n"
-            + "executor without a label. Define such pools, and rules for them (docs/operations/pools.md):");
+            + "executor without a label. Define such pools, and rules for them (docs/operate/workload.md):");
     for (String label : plan.executorHostsByLabel().keySet()) {
       appendCodeLine("{\"name\": \"" + label + "\", \"executorLabels\": [\"" + label + "\"]}");
     }

@@ -176,7 +176,7 @@ final class ClusterActivityStatements {
           ErrorCode.DDL_FAILED,
           "Resource plan "
               + statement.plan().get().name()
-              + " does not exist. Nyala has pools instead; see sys.pools and docs/operations/pools.md");
+              + " does not exist. Nyala has pools instead; see sys.pools and docs/operate/workload.md");
     }
     List<ResultColumn> columns =
         new ArrayList<>(TextRows.stringSchema("rp_name", "status").columns());
