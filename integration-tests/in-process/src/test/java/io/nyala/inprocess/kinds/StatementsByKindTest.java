@@ -51,14 +51,14 @@ final class StatementsByKindTest {
       |---|---|
       | external, temporary | a plain Hive table of ORC files, or of JSON files where a statement refuses ORC |
       | managed | the same, made by CREATE TABLE without EXTERNAL |
-      | insert-only, full ACID | a [transactional table](../transactions.md) of ORC files |
-      | Iceberg | an [Iceberg table](../iceberg.md) of ORC files in the metastore |
-      | Delta | a [Delta Lake table](../delta.md) |
-      | Spark | a data source table in [Spark's own layout](../spark-tables.md) |
-      | Kafka | a [Kafka topic](../kafka.md) of JSON records |
-      | JDBC | a table of [another database](../databases.md) |
+      | insert-only, full ACID | a [transactional table](../tables/transactional.md) of ORC files |
+      | Iceberg | an [Iceberg table](../tables/iceberg.md) of ORC files in the metastore |
+      | Delta | a [Delta Lake table](../tables/other-engines.md#delta-lake) |
+      | Spark | a data source table in [Spark's own layout](../tables/other-engines.md#sparks-tables) |
+      | Kafka | a [Kafka topic](../tables/kafka.md) of JSON records |
+      | JDBC | a table of [another database](../tables/databases.md) |
       | system | a table of the database `sys` |
-      | foreign | a Hudi table, which stands for the [formats of other engines](other-engines.md) |
+      | foreign | a Hudi table, which stands for the [formats of other engines](../tables/other-engines.md) |
       | view, mat. view | a view or materialized view of a transactional table, without partitions |
       """;
 

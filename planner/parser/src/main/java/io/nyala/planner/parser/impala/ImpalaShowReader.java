@@ -99,7 +99,7 @@ record ImpalaShowReader(StatementCursor cursor, HiveReader hive) {
     }
     if (cursor.skip("metadata tables")) {
       throw ImpalaRefusals.notSupported(
-          "SHOW METADATA TABLES. The metadata tables of Iceberg are listed in docs/iceberg.md");
+          "SHOW METADATA TABLES. The metadata tables of Iceberg are listed in docs/tables/iceberg.md");
     }
   }
 }
