@@ -102,7 +102,7 @@ final class RangerComparisonTest {
 
   @Test
   void eachReasonIsDocumented() throws IOException {
-    String page = Files.readString(Path.of("../../docs/operations/policies.md"));
+    String page = Files.readString(Path.of("../../docs/secure/policies.md"));
     for (Reason reason : Reason.values()) {
       assertThat(page).contains("- **" + reason.documentation + "**");
     }

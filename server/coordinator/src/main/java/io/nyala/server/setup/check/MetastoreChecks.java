@@ -129,7 +129,7 @@ record MetastoreChecks(
               .formatted(
                   exposed.size(),
                   exposed.stream().limit(MAX_LISTED_DIRECTORIES).collect(Collectors.joining("; "))),
-          "Restrict the permissions of the directories; see docs/operations/hardening.md.");
+          "Restrict the permissions of the directories; see docs/secure/overview.md.");
     }
     return Finding.ok("No problem was found in the permissions of the warehouse.");
   }

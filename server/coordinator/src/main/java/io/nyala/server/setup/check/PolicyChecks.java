@@ -42,7 +42,7 @@ final class PolicyChecks {
           .when(
               "PKIX",
               "Java does not trust the policy admin's certificate. Set"
-                  + " nyala.policy.admin.tls.truststore; see docs/operations/tls.md.")
+                  + " nyala.policy.admin.tls.truststore; see docs/secure/logins.md.")
           .when(
               "No subject alternative",
               "Use a host name of the certificate in nyala.policy.admin.url.")
@@ -117,7 +117,7 @@ final class PolicyChecks {
           return count == 0
               ? Finding.warning(
                   "The service " + service + " has no policies, so all access is denied.",
-                  "Write policies; see docs/operations/policies.md.")
+                  "Write policies; see docs/secure/policies.md.")
               : Finding.ok("The policies of " + service + " were downloaded (" + count + ").");
         });
   }

@@ -27,7 +27,7 @@ final class TlsChecks {
   private static final String PASSWORD_REMEDY =
       "Write the password of the key store into the first line of the password file.";
   private static final Remedies REMEDIES =
-      Remedies.of("Correct the key store or its keys; see docs/operations/tls.md.")
+      Remedies.of("Correct the key store or its keys; see docs/secure/logins.md.")
           .when("password was incorrect", PASSWORD_REMEDY)
           .when("password does not open", PASSWORD_REMEDY)
           .when("Integrity check failed", PASSWORD_REMEDY)
