@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Connects with the settings that a coordinator's page "Connect" shows: with the downloaded driver, with Beeline, and
-with impyla and PyHive. Needs a Kerberos ticket and the packages of docs/python.md. Connections with a password are
-tried if NYALA_PASSWORD is set."""
+with impyla and PyHive. Needs a Kerberos ticket and the packages of docs/clients/connect.md.
+Connections with a password are tried if NYALA_PASSWORD is set."""
 
 import argparse
 import getpass

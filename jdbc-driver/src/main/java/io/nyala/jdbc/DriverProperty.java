@@ -107,7 +107,7 @@ public enum DriverProperty {
     return defaultValue;
   }
 
-  /** Returns a one-line description, which JDBC tools and {@code docs/reference/jdbc.md} show. */
+  /** Returns a one-line description, which JDBC tools and {@code docs/clients/jdbc.md} show. */
   public String description() {
     return description;
   }

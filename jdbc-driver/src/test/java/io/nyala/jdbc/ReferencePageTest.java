@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** The reference page lists every property as the code declares it. */
 class ReferencePageTest {
-  private static final Path PAGE = Path.of("..", "docs", "reference", "jdbc.md");
+  private static final Path PAGE = Path.of("..", "docs", "clients", "jdbc.md");
 
   @Test
   void listsEveryProperty() throws IOException {
@@ -26,7 +26,7 @@ class ReferencePageTest {
           .append(" |\n");
     }
     assertThat(Files.readString(PAGE))
-        .as("docs/reference/jdbc.md should hold this table")
+        .as("docs/clients/jdbc.md should hold this table")
         .contains(table + "\n## ");
   }
 }

@@ -114,7 +114,8 @@ final class PyArrowClientTest {
 
   /** Returns the manual's block of code, with this test's address and table. */
   private static String manualLines(TestFlightPort port) throws IOException {
-    return Arrays.stream(Files.readString(Path.of("../../docs/flight-sql.md")).split("\n\n"))
+    String page = Files.readString(Path.of("../../docs/clients/flight-sql.md"));
+    return Arrays.stream(page.split("\n\n"))
         .filter(block -> block.contains("from pyarrow import flight"))
         .findFirst()
         .orElseThrow()

@@ -113,7 +113,7 @@ public record SandboxStatus(
       lines.add(
           "Arrow Flight SQL at "
               + flight
-              + " (the command prints a token; see docs/flight-sql.md):");
+              + " (the command prints a token; see docs/clients/flight-sql.md):");
       lines.add("  bin/nyala token --data-dir " + dataDirectory + " --principal " + analyst.name());
       lines.add("  certificate: " + certificate);
       lines.add(

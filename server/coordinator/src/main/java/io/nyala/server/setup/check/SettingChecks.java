@@ -35,7 +35,7 @@ final class SettingChecks {
     if (process.isCoordinator() && process.site().get(FlightKeys.PORT) >= 0) {
       checklist.check(
           "Flight tokens",
-          Remedies.of("See docs/flight-sql.md."),
+          Remedies.of("See docs/clients/flight-sql.md."),
           () -> checkFlightTokens(process.site()));
     }
   }
@@ -72,7 +72,7 @@ final class SettingChecks {
             "A token for Flight SQL holds only on the coordinator that issued it, until that restarts.",
             "Give all coordinators the same key in "
                 + DelegationTokenConfigKeys.SIGNING_KEY_FILE.name()
-                + "; see docs/flight-sql.md.")
+                + "; see docs/clients/flight-sql.md.")
         : Finding.ok("Tokens for Flight SQL hold on all coordinators with this key.");
   }
 
