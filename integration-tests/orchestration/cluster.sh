@@ -72,13 +72,13 @@ refused() {
   [[ $output == *"$1"* ]] || fail "expected '$1', but got '$output' from: ${*:2}"
 }
 
-# follow PAGE HEADING [NUMBER]: runs a block of commands from a section of docs/operations, with the sandbox's realm.
+# follow PAGE HEADING [NUMBER]: runs a block of commands from a section of docs/install, with the sandbox's realm.
 follow() {
   local commands
-  commands=$(awk -v heading="## $2" -v wanted="${3:-1}" '
-    /^## / { inside = $0 == heading }
+  commands=$(awk -v heading="### $2" -v wanted="${3:-1}" '
+    /^##+ / { inside = $0 == heading }
     inside && /^    / { if (!in_block) block++; in_block = 1; if (block == wanted) print substr($0, 5); next }
-    { in_block = 0 }' "$top/docs/operations/$1")
+    { in_block = 0 }' "$top/docs/install/$1")
   [ -n "$commands" ] || fail "$1 has no block ${3:-1} in the section '$2'"
   eval "${commands//EXAMPLE.COM/$realm}"
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# The trials of the image. The trial "podman" follows docs/operations/container-image.md.
+# The trials of the image. The trial "podman" follows docs/install/containers.md.
 volumes=(/etc/hadoop/conf /etc/hive/conf /etc/security/keytabs /etc/nyala /var/lib/nyala)
 
 create_volumes() {

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# The trials of the Debian and the RPM package. They follow docs/operations/packages.md in a system that systemd boots.
+# The trials of the Debian and the RPM package. They follow docs/install/hosts.md in a system that systemd boots.
 
 # Runs a command as root in the booted system.
 inside() {

@@ -1,4 +1,4 @@
-# The configuration comes from 'nyala init', in two Secrets for each process; see docs/operations/kubernetes.md.
+# The configuration comes from 'nyala init', in two Secrets for each process; see docs/install/containers.md.
 # Never put a key or a password into these values.
 
 image:

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The mistakes that {@code docs/operations/check.md} lists, each with the finding that must name
- * its cause.
+ * The mistakes that {@code nyala check} finds, each with the finding that must name its cause.
+ * {@code CheckCommandTest} makes a sample of them, or all with {@code -Dnyala.check.mistakes=all}.
  */
 final class OperatorMistakes {
   private static final String COORDINATOR = "coordinator";

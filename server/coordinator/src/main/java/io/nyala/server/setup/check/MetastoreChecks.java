@@ -68,7 +68,8 @@ record MetastoreChecks(
         });
     checklist.check(
         "warehouse",
-        Remedies.of("Correct the permissions of the directories; see docs/operations/hdfs.md."),
+        Remedies.of(
+            "Correct the permissions of the directories; see docs/install/file-systems.md."),
         () -> checkWarehousePermissions(storage.value()));
   }
 
@@ -92,7 +93,7 @@ record MetastoreChecks(
               reason ->
                   Finding.warning(
                       "Changes by other engines will appear late, because " + reason + ".",
-                      "Enable the metastore's notification log; see docs/operations/metastore.md."))
+                      "Enable the metastore's notification log; see docs/install/metastore.md."))
           .orElse(Finding.ok("The metastore writes its notification log."));
     }
   }

@@ -34,7 +34,7 @@ final class ZooKeeperChecks {
           + " nyala.zookeeper.server.principal.";
   private static final String MISMATCH_REMEDY =
       "Use the same version, decision key and shared settings on all hosts; see"
-          + " docs/operations/mismatches.md.";
+          + " docs/install/upgrade.md.";
 
   private final Checklist checklist;
   private final CheckedProcess process;
