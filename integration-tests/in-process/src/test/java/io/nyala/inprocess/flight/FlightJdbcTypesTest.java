@@ -2,6 +2,7 @@ package io.nyala.inprocess.flight;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.sql.Array;
@@ -13,8 +14,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,15 +60,15 @@ final class FlightJdbcTypesTest {
           .map(sample -> "if(n = 1, " + sample.sql + ", NULL)")
           .collect(joining(", ", "SELECT ", " FROM (SELECT explode(array(1, 2)) AS n) t"));
 
-  private FlightSqlServer server;
+  private static FlightSqlServer server;
 
-  @BeforeEach
-  void start(@TempDir Path serverDirectory) throws Exception {
+  @BeforeAll
+  static void start(@TempDir Path serverDirectory) throws Exception {
     server = new FlightSqlServer(serverDirectory);
   }
 
-  @AfterEach
-  void stop() throws Exception {
+  @AfterAll
+  static void stop() throws Exception {
     server.close();
   }
 
@@ -81,6 +82,28 @@ final class FlightJdbcTypesTest {
       assertThat(rows.getMetaData().getScale(9)).isEqualTo(2);
       assertThat(nextRow(rows)).containsOnly("null");
       assertThat(rows.next()).isFalse();
+    }
+  }
+
+  @Test
+  void theCurrentTimeFitsMicrosecondsAndFinerValuesNameTheSetting() throws Exception {
+    String fine = "SELECT TIMESTAMP '1969-12-31 23:59:59.123456789'";
+    try (Connection connection = server.jdbc("admin");
+        Statement statement = connection.createStatement()) {
+      for (String now : List.of("current_timestamp", "now()", "utc_timestamp()")) {
+        assertThat(textOf(statement, "SELECT " + now)).isEqualTo("2026-01-02 03:04:05.123456");
+      }
+      assertThatThrownBy(() -> textOf(statement, fine))
+          .hasMessageContaining("SET nyala.flight.timestamps=nanos");
+      statement.execute("SET nyala.flight.timestamps=nanos");
+      assertThat(textOf(statement, fine)).isEqualTo("1969-12-31 23:59:59.123456789");
+    }
+  }
+
+  private static String textOf(Statement statement, String query) throws SQLException {
+    try (ResultSet rows = statement.executeQuery(query)) {
+      assertThat(rows.next()).isTrue();
+      return rows.getString(1);
     }
   }
 

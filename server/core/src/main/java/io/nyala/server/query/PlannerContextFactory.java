@@ -10,6 +10,7 @@ import io.nyala.server.statement.SiteDefaults;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.session.QueryConstants;
 import java.time.Clock;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,8 @@ record PlannerContextFactory(
             context.access(),
             new QueryConstants(
                 queryId,
-                clock.instant(),
+                // Arrow, Iceberg and Spark keep no finer digits of current_timestamp.
+                clock.instant().truncatedTo(ChronoUnit.MICROS),
                 settings.zone(),
                 context.access().identity().user(),
                 context.access().identity().groups(),
