@@ -48,6 +48,9 @@ final class RequestCheck {
   private static final int BYTES_PER_TEXT = 64;
   private static final int MAX_BATCH_PARTS = 100_000;
 
+  /** NULLs and structs take no bytes in a message, but Arrow allocates memory for each of them. */
+  private static final int MAX_VALUES_WITHOUT_BYTES = 1 << 21;
+
   /** The message of this exception is for the client. */
   static final class RefusedRequestException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -202,11 +205,16 @@ final class RequestCheck {
     requireWithin(batch.nodesLength(), MAX_BATCH_PARTS);
     requireWithin(batch.buffersLength(), MAX_BATCH_PARTS);
     requireWithin(batch.variadicBufferCountsLength(), MAX_BATCH_PARTS);
+    long values = 0;
     for (int i = 0; i < batch.nodesLength(); i++) {
       FieldNode node = batch.nodes(i);
       requireWithin(node.length(), Integer.MAX_VALUE);
       requireWithin(node.nullCount(), node.length());
+      values += node.length();
     }
+    require(
+        Math.max(values, batch.length()) <= MAX_VALUES_WITHOUT_BYTES + (long) Byte.SIZE * bodyBytes,
+        "its batch has too many values for its size; send fewer rows at a time");
     for (int i = 0; i < batch.buffersLength(); i++) {
       Buffer buffer = batch.buffers(i);
       requireWithin(buffer.offset(), bodyBytes);

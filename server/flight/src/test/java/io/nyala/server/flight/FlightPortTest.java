@@ -46,6 +46,7 @@ import org.apache.arrow.memory.RootAllocator;
 import org.apache.arrow.vector.BigIntVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.VectorUnloader;
+import org.apache.arrow.vector.ipc.message.ArrowFieldNode;
 import org.apache.arrow.vector.ipc.message.ArrowRecordBatch;
 import org.apache.arrow.vector.ipc.message.IpcOption;
 import org.apache.arrow.vector.ipc.message.MessageSerializer;
@@ -378,6 +379,8 @@ class FlightPortTest {
     assertThat(upload(schema, schema)).contains("two schemas");
     assertThat(upload(shortBatch)).contains("before the schema");
     assertThat(upload(schema, shortBatch)).contains("out of range");
+    assertThat(upload(schema, batchWithoutBytes(Integer.MAX_VALUE, 1))).contains("too many values");
+    assertThat(upload(schema, batchWithoutBytes(1, Integer.MAX_VALUE))).contains("too many values");
 
     byte[] valid = batch.setDataBody(ByteString.copyFrom(new byte[1_024])).build().toByteArray();
     assertThat(upload(schema, valid)).isEqualTo("0");
@@ -392,6 +395,16 @@ class FlightPortTest {
       if (i % 25 == 24) {
         client.close();
       }
+    }
+  }
+
+  private static byte[] batchWithoutBytes(int rows, int values) {
+    try (ArrowRecordBatch batch =
+        new ArrowRecordBatch(rows, List.of(new ArrowFieldNode(values, 0)), List.of())) {
+      return first(
+              ByteString.copyFrom(MessageSerializer.serializeMetadata(batch, IpcOption.DEFAULT)))
+          .build()
+          .toByteArray();
     }
   }
 

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +45,8 @@ import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the parameters of a statement from a row of Arrow vectors. The vectors come from a client,
- * so their offsets and lengths are checked before memory is allocated for a value.
+ * Reads the parameters of a statement from the rows of one upload. The vectors come from a client,
+ * so their offsets and lengths are checked before memory is allocated for a value. Not thread-safe.
  */
 public final class ArrowParameters {
   private static final int MAX_ROW_BYTES = 16 << 20;
@@ -58,21 +59,22 @@ public final class ArrowParameters {
   private static final long SECONDS_PER_DAY = 86_400;
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-  private long remainingBytes = MAX_ROW_BYTES;
+  /** A type can be far larger than a row, so it is converted only once. */
+  private final Map<ValueVector, DataType> columnTypes = new IdentityHashMap<>();
 
-  private ArrowParameters() {}
+  private long remainingBytes;
 
   /**
    * Returns the values of one row, with the SQL types that correspond to their Arrow types.
    *
    * @throws NyalaException if a value has no exact SQL form, or the vectors are malformed
    */
-  public static List<Literal> read(VectorSchemaRoot root, int row) {
-    ArrowParameters reader = new ArrowParameters();
+  public List<Literal> read(VectorSchemaRoot root, int row) {
+    remainingBytes = MAX_ROW_BYTES;
     List<Literal> literals = new ArrayList<>();
     for (FieldVector vector : root.getFieldVectors()) {
       try {
-        literals.add(reader.readLiteral(vector, row));
+        literals.add(readLiteral(vector, row));
       } catch (NyalaException e) {
         throw e;
       } catch (RuntimeException e) { // Arrow throws many kinds for buffers that are too short.
@@ -94,7 +96,8 @@ public final class ArrowParameters {
       ValueVector member = union.getVector(row);
       return member == null ? new Literal(DataType.VOID, null) : readLiteral(member, row);
     }
-    DataType type = ArrowParameterTypes.of(vector.getField());
+    DataType type =
+        columnTypes.computeIfAbsent(vector, column -> ArrowParameterTypes.of(column.getField()));
     if (vector instanceof IntervalMonthDayNanoVector intervals && !vector.isNull(row)) {
       PeriodDuration value = intervals.getObject(row);
       Duration time = withoutMonths(value);
@@ -139,10 +142,14 @@ public final class ArrowParameters {
     }
     remainingBytes -= bytes;
     if (remainingBytes < 0) {
-      throw new NyalaException(
-          ErrorCode.STATEMENT_TOO_LARGE,
-          "A row of parameters takes more than 16 MiB. Load large values from a file instead.");
+      throw rowTooLarge();
     }
+  }
+
+  static NyalaException rowTooLarge() {
+    return new NyalaException(
+        ErrorCode.STATEMENT_TOO_LARGE,
+        "A row of parameters takes more than 16 MiB. Load large values from a file instead.");
   }
 
   private static long readInteger(BaseIntVector vector, int index) {

@@ -92,7 +92,7 @@ public final class ArrowResultEncoder {
    *
    * @throws NyalaException if a row is too large, or has a map with a NULL key
    */
-  public long nextBatchBytes() {
+  long nextBatchBytes() {
     return measureNextBatch().size();
   }
 

@@ -4,6 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import io.nyala.semantics.text.DateText;
 import io.nyala.semantics.value.BytesBuilder;
+import io.nyala.server.metadata.LanguageFacts;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.ByteString;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.type.DataType;
@@ -11,6 +13,7 @@ import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.type.TimestampValue;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -25,20 +28,44 @@ import org.jspecify.annotations.Nullable;
 public final class ParameterSql {
   private final StringBuilder sql = new StringBuilder();
 
-  private ParameterSql() {}
+  /** The characters that the values before this one have left of the longest statement. */
+  private final int maxLength;
 
-  /** Takes a literal of {@link ArrowParameters}. */
-  public static String of(Literal literal) {
-    ParameterSql writer = new ParameterSql();
-    if (literal.type().isNested() && literal.value() != null) {
-      writer.appendPart(literal.type(), literal.value());
-    } else {
-      writer.append(literal.type(), literal.value());
+  private ParameterSql(int maxLength) {
+    this.maxLength = maxLength;
+  }
+
+  /**
+   * Takes a row of {@link ArrowParameters}.
+   *
+   * @throws NyalaException if the row does not fit into a statement
+   */
+  public static List<String> ofRow(List<Literal> row) {
+    List<String> texts = new ArrayList<>();
+    int remaining = LanguageFacts.MAX_STATEMENT_LENGTH;
+    for (Literal literal : row) {
+      ParameterSql writer = new ParameterSql(remaining);
+      if (literal.type().isNested() && literal.value() != null) {
+        writer.appendPart(literal.type(), literal.value());
+      } else {
+        writer.append(literal.type(), literal.value());
+      }
+      writer.requireRoom(0);
+      texts.add(writer.sql.toString());
+      remaining -= writer.sql.length();
     }
-    return writer.sql.toString();
+    return texts;
+  }
+
+  /** Each element repeats the names and types of its fields, so a few bytes can mean gigabytes. */
+  private void requireRoom(long characters) {
+    if (sql.length() + characters > maxLength) {
+      throw ArrowParameters.rowTooLarge();
+    }
   }
 
   private void append(DataType type, @Nullable Object value) {
+    requireRoom(0);
     if (value == null) {
       sql.append("NULL");
       return;
@@ -51,8 +78,10 @@ public final class ParameterSql {
       case DECIMAL -> appendCast(((BigDecimal) value).toPlainString(), type);
       case STRING -> appendString((String) value);
       case BINARY -> {
+        byte[] bytes = ((ByteString) value).toByteArray();
+        requireRoom(2L * bytes.length);
         sql.append("unhex('");
-        HexFormat.of().formatHex(sql, ((ByteString) value).toByteArray()).append("')");
+        HexFormat.of().formatHex(sql, bytes).append("')");
       }
       case DATE -> appendFormatted("DATE '%s'", out -> DateText.appendDate((Long) value, out));
       case INTERVAL_YEAR_MONTH ->
@@ -93,6 +122,7 @@ public final class ParameterSql {
   private void appendString(String text) {
     sql.append('\'');
     for (int i = 0; i < text.length(); i++) {
+      requireRoom(1);
       char c = text.charAt(i);
       if (c == '\'' || c == '\\') {
         sql.append('\\').append(c);

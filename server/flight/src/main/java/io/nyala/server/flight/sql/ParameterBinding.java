@@ -129,6 +129,7 @@ final class ParameterBinding {
   static Optional<BoundRows> read(
       FlightStream stream, List<DataType> types, TextReservation memory) {
     List<List<String>> rows = new ArrayList<>();
+    ArrowParameters parameters = new ArrowParameters();
     long size = 0;
     while (stream.next()) {
       if (!hasColumns(stream)) {
@@ -138,13 +139,16 @@ final class ParameterBinding {
       requireCount(types.size(), batch.getFieldVectors().size());
       boolean followsSchema = followsSchema(batch);
       for (int row = 0; row < batch.getRowCount(); row++) {
-        List<Literal> values = ArrowParameters.read(batch, row);
+        List<Literal> values = parameters.read(batch, row);
         List<String> literals =
-            IntStream.range(0, types.size())
-                .mapToObj(
-                    i -> followsSchema ? restoreNumber(values.get(i), types.get(i)) : values.get(i))
-                .map(ParameterSql::of)
-                .toList();
+            ParameterSql.ofRow(
+                IntStream.range(0, types.size())
+                    .mapToObj(
+                        i ->
+                            followsSchema
+                                ? restoreNumber(values.get(i), types.get(i))
+                                : values.get(i))
+                    .toList());
         long rowSize = PreparedStatements.sizeOfRow(literals);
         size += rowSize;
         if (size > PreparedStatements.MAX_CHARACTERS) {

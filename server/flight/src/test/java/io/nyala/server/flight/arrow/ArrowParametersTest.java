@@ -4,10 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.spi.expression.ByteString;
+import io.nyala.spi.expression.Expression.Literal;
+import io.nyala.spi.type.DataType;
 import java.math.BigDecimal;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
+import org.apache.arrow.vector.BitVector;
 import org.apache.arrow.vector.DateMilliVector;
 import org.apache.arrow.vector.Decimal256Vector;
 import org.apache.arrow.vector.FieldVector;
@@ -22,6 +26,7 @@ import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.ViewVarCharVector;
 import org.apache.arrow.vector.complex.ListVector;
+import org.apache.arrow.vector.complex.StructVector;
 import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.DictionaryEncoding;
 import org.apache.arrow.vector.types.pojo.FieldType;
@@ -44,7 +49,7 @@ final class ArrowParametersTest {
 
   private static String sqlAsItIs(FieldVector vector) {
     try (VectorSchemaRoot root = new VectorSchemaRoot(List.of(vector))) {
-      return ParameterSql.of(ArrowParameters.read(root, 0).get(0));
+      return ParameterSql.ofRow(new ArrowParameters().read(root, 0)).get(0);
     }
   }
 
@@ -125,5 +130,32 @@ final class ArrowParametersTest {
     nulls.startNewValue(0);
     nulls.endValue(0, Integer.MAX_VALUE);
     assertThatThrownBy(() -> sql(nulls)).hasMessageContaining("16 MiB");
+  }
+
+  @Test
+  void repeatedFieldNamesCountTowardsTheLimitOfARow() {
+    for (boolean areNull : new boolean[] {false, true}) {
+      ListVector list = ListVector.empty("p", allocator);
+      StructVector structs =
+          list.<StructVector>addOrGetVector(FieldType.nullable(ArrowType.Struct.INSTANCE))
+              .getVector();
+      structs.addOrGet(
+          "n".repeat(20_000), FieldType.nullable(ArrowType.Bool.INSTANCE), BitVector.class);
+      int count = 200_000;
+      for (int i = 0; i < count && !areNull; i++) {
+        structs.setIndexDefined(i);
+      }
+      list.startNewValue(0);
+      list.endValue(0, count);
+      assertThatThrownBy(() -> sql(list)).hasMessageContaining("16 MiB");
+    }
+  }
+
+  @Test
+  void theValuesOfARowShareTheLimit() {
+    Literal half = new Literal(DataType.BINARY, new ByteString(new byte[4 << 20]));
+    assertThat(ParameterSql.ofRow(List.of(half))).hasSize(1);
+    assertThatThrownBy(() -> ParameterSql.ofRow(List.of(half, half)))
+        .hasMessageContaining("16 MiB");
   }
 }

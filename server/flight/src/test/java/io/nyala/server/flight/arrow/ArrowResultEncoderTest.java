@@ -93,7 +93,7 @@ final class ArrowResultEncoderTest {
             .isEqualTo(size == 0 ? 0 : allocator.getRoundingPolicy().getRoundedSize(size));
         assertThat(count == 1 || size <= limit + 32L * layoutCount(types)).isTrue();
         for (int row = 0; row < count; row++, next++) {
-          List<Literal> actual = ArrowParameters.read(root, row);
+          List<Literal> actual = new ArrowParameters().read(root, row);
           for (int i = 0; i < types.size(); i++) {
             assertThat(actual.get(i).value())
                 .as("seed %d, row %d, %s", seed / 2, next, types.get(i))
@@ -195,7 +195,7 @@ final class ArrowResultEncoderTest {
     try (VectorSchemaRoot root = VectorSchemaRoot.create(encoder.schema(), allocator)) {
       assertThat(encoder.writeNextBatch(root, allocator)).isEqualTo(1800);
       assertThat(Stream.of(599, 600, 1799))
-          .map(row -> ArrowParameters.read(root, row).get(0).value())
+          .map(row -> new ArrowParameters().read(root, row).get(0).value())
           .containsExactly("a", "\uFFFD", "b");
     }
   }
@@ -286,7 +286,7 @@ final class ArrowResultEncoderTest {
   private Object sent(DataType type, Object value, TimestampUnit unit) {
     try (VectorSchemaRoot root =
         firstBatch(type, Literals.toVector(new Literal(type, value)), unit)) {
-      return ArrowParameters.read(root, 0).get(0).value();
+      return new ArrowParameters().read(root, 0).get(0).value();
     }
   }
 
