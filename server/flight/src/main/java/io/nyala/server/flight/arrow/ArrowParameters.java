@@ -60,7 +60,7 @@ public final class ArrowParameters {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
   /** A type can be far larger than a row, so it is converted only once. */
-  private final Map<ValueVector, DataType> columnTypes = new IdentityHashMap<>();
+  private final IdentityHashMap<ValueVector, DataType> columnTypes = new IdentityHashMap<>();
 
   private long remainingBytes;
 
