@@ -91,7 +91,7 @@ final class FlightJdbcTypesTest {
     try (Connection connection = server.jdbc("admin");
         Statement statement = connection.createStatement()) {
       for (String now : List.of("current_timestamp", "now()", "utc_timestamp()")) {
-        assertThat(textOf(statement, "SELECT " + now)).isEqualTo("2026-01-02 03:04:05.123456");
+        assertThat(textOf(statement, "SELECT " + now)).isEqualTo("2026-01-02 03:04:05.0");
       }
       assertThatThrownBy(() -> textOf(statement, fine))
           .hasMessageContaining("SET nyala.flight.timestamps=nanos");

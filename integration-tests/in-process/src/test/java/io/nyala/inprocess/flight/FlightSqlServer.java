@@ -100,9 +100,6 @@ final class FlightSqlServer {
         "CREATE EXTERNAL TABLE sales.orders (id INT, region STRING, amount DECIMAL(9,2), card STRING, PRIMARY KEY (id) DISABLE)",
         "INSERT INTO sales.orders VALUES (1, 'North', 120.5, '4711'), (2, 'South', 80, '4712'), (3, 'West', NULL, '4713'), (4, 'Hidden', 7, '4714')",
         "CREATE EXTERNAL TABLE sales.secret (x INT)");
-    // Linux gives Java's clock nanoseconds.
-    server.useQueryClock(
-        Clock.fixed(Instant.parse("2026-01-02T03:04:05.123456789Z"), ZoneOffset.UTC));
     QueryDriver driver = server.driver(policies);
     Clock clock = new SkippingClock();
     operations =

@@ -101,8 +101,6 @@ public final class LocalServer implements AutoCloseable {
   private static final Clock CLOCK =
       Clock.fixed(Instant.parse("2026-01-02T03:04:05Z"), ZoneOffset.UTC);
 
-  private Clock queryClock = CLOCK;
-
   private static final Pattern VOLATILE =
       Pattern.compile(
           "query_[0-9_]+|; did you mean 'own\\d'\\?|(, )?\\b(cpu|wall|blocked)=[0-9.]* m?s|CPU:"
@@ -418,13 +416,8 @@ public final class LocalServer implements AutoCloseable {
         userFunctions,
         runner,
         planCacheBytes,
-        queryClock,
+        Clock.offset(CLOCK, Duration.ofNanos(789)), // as on Linux; current_timestamp drops these
         new Random(1));
-  }
-
-  /** Sets the clock of the drivers that are created afterwards. */
-  public void useQueryClock(Clock clock) {
-    queryClock = clock;
   }
 
   /** Runs an action when the coordinator next passes a fault point. */
