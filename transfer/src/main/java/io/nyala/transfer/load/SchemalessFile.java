@@ -10,6 +10,7 @@ import io.nyala.transfer.plain.PlainCell;
 import io.nyala.transfer.plain.PlainConverter;
 import io.nyala.transfer.read.CellGrid;
 import io.nyala.transfer.read.CellTable;
+import io.nyala.transfer.read.InputFile;
 import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.value.Cell;
@@ -173,8 +174,7 @@ final class SchemalessFile implements IncomingFile {
           target.endRow();
         });
     if (rowCount[0] != profile.rowCount()) {
-      throw console.error(
-          "The file changed while it was read. Import the file again when it is complete");
+      throw console.error(InputFile.CHANGED);
     }
   }
 

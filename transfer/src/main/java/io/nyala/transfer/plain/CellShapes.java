@@ -34,6 +34,7 @@ public final class CellShapes {
   private static final int DATE = 4;
 
   private static final int MAX_EXACT_BYTES = 7;
+  private static final int DIGITS_OF_LONG = 19;
   private static final DateOrder[] ORDERS = DateOrder.values();
 
   private final Doubts doubts;
@@ -98,7 +99,8 @@ public final class CellShapes {
     }
     int precision = number.precision();
     boolean fitsDouble = precision <= WrittenNumber.DIGITS_OF_DOUBLE || number.surelyFitsDouble();
-    if (!fitsDouble && doubts.fitsDouble(mark)) {
+    // 7.9E+18 fits a BIGINT, but 9.8E+18 does not.
+    if ((!fitsDouble && doubts.fitsDouble(mark)) || precision - number.scale == DIGITS_OF_LONG) {
       return NONE;
     }
     long details =

@@ -131,6 +131,7 @@ public final class CsvGrid implements CellGrid {
           return;
         }
       }
+      file.requireUnchanged();
     } catch (CsvTokenizer.SyntaxException e) {
       throw syntaxError(e);
     }

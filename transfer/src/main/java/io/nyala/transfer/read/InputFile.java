@@ -9,11 +9,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
 /** A file to import, as {@link Unpacker} returns it. It can be opened several times. */
 public final class InputFile {
+  public static final String CHANGED =
+      "The file changed while it was read. Import the file again when it is complete";
+
   private static final int HEAD_BYTES = 4096;
   private static final int BUFFER_BYTES = 1 << 16;
 
@@ -21,6 +26,7 @@ public final class InputFile {
   private final String name;
   private final ConsolePrompter console;
   private final byte[] firstBytes;
+  private final BasicFileAttributes attributes;
 
   /** An encoding in which the whole file is known to be valid; null if none has been checked. */
   @Nullable Charset validEncoding;
@@ -35,6 +41,7 @@ public final class InputFile {
     this.path = path;
     this.name = name;
     this.console = console;
+    this.attributes = Files.readAttributes(path, BasicFileAttributes.class);
     try (InputStream in = open()) {
       firstBytes = in.readNBytes(HEAD_BYTES);
     }
@@ -78,6 +85,15 @@ public final class InputFile {
     } catch (IOException e) {
       text.close();
       throw e;
+    }
+  }
+
+  /** Fails if the file has been written to, because earlier passes then say nothing about it. */
+  void requireUnchanged() throws IOException {
+    BasicFileAttributes now = Files.readAttributes(path, BasicFileAttributes.class);
+    if (now.size() != attributes.size()
+        || !now.lastModifiedTime().equals(attributes.lastModifiedTime())) {
+      throw console.error(CHANGED);
     }
   }
 

@@ -1,7 +1,9 @@
 package io.nyala.transfer.load;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.ConsolePrompter;
@@ -13,7 +15,9 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeNameParser;
 import io.nyala.transfer.ImportResult;
 import io.nyala.transfer.TransferFormat;
+import io.nyala.transfer.detect.TableProfile;
 import io.nyala.transfer.layout.GridTable;
+import io.nyala.transfer.plain.CellShapes;
 import io.nyala.transfer.plain.PlainCell;
 import io.nyala.transfer.plain.PlainConverter;
 import io.nyala.transfer.read.CellGrid;
@@ -30,9 +34,13 @@ import io.nyala.transfer.value.WrittenDate;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -92,6 +100,37 @@ class PlainCellsTest {
                   .split(" "))
           .map(TypeNameParser::parse)
           .toList();
+
+  /** These are no evidence, or come only from cells that type detection looks at one by one. */
+  private static final Set<String> FIELDS_WITHOUT_SHAPES =
+      Set.of(
+          "plainCells",
+          "nullTexts",
+          "rules",
+          "options",
+          "firstTextByValue",
+          "hasUnroundAmbiguousNumber",
+          "sampledWords",
+          "firstWord",
+          "hasRealWords");
+
+  private static final CellShapes.Doubts NEW_COLUMN =
+      new CellShapes.Doubts() {
+        @Override
+        public boolean isText() {
+          return false;
+        }
+
+        @Override
+        public boolean comparesValues(int scale) {
+          return false;
+        }
+
+        @Override
+        public boolean fitsDouble(DecimalMark mark) {
+          return true;
+        }
+      };
 
   @TempDir Path directory;
 
@@ -159,6 +198,63 @@ class PlainCellsTest {
     assertThat(convertedCount).isGreaterThan(20_000 * ROUNDS);
   }
 
+  /** Fails if a rule of type detection looks at a property that the shapes leave out. */
+  @Test
+  void cellsOfOneShapeGiveTheSameEvidence() throws ReflectiveOperationException {
+    Random random = new Random(2);
+    ReadOptions[] options = {new ReadOptions(), new ReadOptions()};
+    options[1].guessesNothing = true;
+    ConsolePrompter console =
+        new ConsolePrompter(new PrintWriter(new StringWriter()), null, new ProgressBar(null));
+    PlainCell cell = new PlainCell();
+    Map<List<Long>, Map.Entry<String, String>> firstByShape = new HashMap<>();
+    int comparedCount = 0;
+    for (int i = 0; i < 12_000 * ROUNDS; i++) {
+      String text = fill(pick(random, FORMS), pick(random, List.of("0123456789", "012")), random);
+      text = random.nextInt(4) == 0 ? damage(text, random) : text;
+      byte[] bytes = text.getBytes(UTF_8);
+      cell.set(Cell.Kind.BARE, bytes, 0, bytes.length);
+      long shape = text.isEmpty() ? CellShapes.NONE : new CellShapes(NEW_COLUMN).shapeOf(cell);
+      if (shape == CellShapes.NONE) {
+        continue;
+      }
+      ReadOptions chosen = options[i % 4 / 3];
+      TableProfile profile =
+          new TableProfile(chosen, index -> chosen.values.rulesFor(name -> false), console);
+      profile.add(new RawRow(1, List.of(Cell.withoutTypeHint(text)), false));
+      Field columns = TableProfile.class.getDeclaredField("columns");
+      columns.setAccessible(true);
+      String evidence = describe(((List<?>) columns.get(profile)).get(0));
+      Map.Entry<String, String> first =
+          firstByShape.putIfAbsent(List.of(shape, i % 4 / 3L), Map.entry(text, evidence));
+      if (first != null) {
+        assertThat(evidence).as("'%s' and '%s'", text, first.getKey()).isEqualTo(first.getValue());
+        comparedCount++;
+      }
+    }
+    assertThat(comparedCount).isGreaterThan(5_000 * ROUNDS);
+  }
+
+  /** Returns all fields of a column's profile, without the texts of examples. */
+  private static String describe(Object value) throws IllegalAccessException {
+    if (value instanceof EnumMap<?, ?> examples) {
+      return examples.keySet().toString();
+    }
+    if (value == null || value.getClass().getPackage() != TableProfile.class.getPackage()) {
+      return String.valueOf(value);
+    }
+    StringBuilder text = new StringBuilder();
+    for (Field field : value.getClass().getDeclaredFields()) {
+      if (!value.getClass().isRecord()
+          && !Modifier.isStatic(field.getModifiers())
+          && !FIELDS_WITHOUT_SHAPES.contains(field.getName())) {
+        field.setAccessible(true);
+        text.append(field.getName()).append('=').append(describe(field.get(value))).append('\n');
+      }
+    }
+    return text.toString();
+  }
+
   @Test
   void importsFilesAsTheGeneralRulesDo() throws IOException {
     int importedCount = 0;
@@ -187,6 +283,7 @@ class PlainCellsTest {
           """
       11                  | 01
       11                  | 1111111111111111
+      7.92E+18            | 9.83E+18
       1.5                 | 1.55
       1.1                 | 1.10
       1,2345              | 1,0345
@@ -206,6 +303,23 @@ class PlainCellsTest {
     List<String> after = importFile(file, "", List.of(), false);
     assertThat(after).isEqualTo(importFile(file, "", List.of(), true));
     assertThat(after.subList(0, 3)).isNotEqualTo(before.subList(0, 3));
+  }
+
+  /** The types and the encoding were found for the old content, which has as many rows. */
+  @Test
+  void refusesFileThatChangesBetweenPasses() throws IOException {
+    Path file = Files.writeString(directory.resolve("a.csv"), "k,v\na,1\nb,2\n");
+    ReadOptions options = new ReadOptions();
+    ConsolePrompter console =
+        new ConsolePrompter(new PrintWriter(new StringWriter()), null, new ProgressBar(null));
+    try (ImportFiles files = new ImportFiles(options)) {
+      files.add(file, console);
+      ImportPlan plan =
+          new ImportPlan(files, List.of(), new ImportPlan.ColumnChoices(Map.of(), Set.of()));
+      Files.writeString(file, "k,v\nä,01\nb,2\n", ISO_8859_1);
+      assertThatThrownBy(() -> plan.read(batch -> {}))
+          .hasMessageContaining("The file changed while it was read");
+    }
   }
 
   /** Returns a file whose first 1,100 values are alike. Later values bring new evidence. */
