@@ -102,7 +102,7 @@ final class CsvTokenizer {
     this.quotes = LOW_BITS * (quote[0] & 0xff);
     this.escapes = LOW_BITS * (escape[0] & 0xff);
     this.simpleSeparator =
-        separator.length == 1 && !allowsSpacesBeforeQuotes ? separator[0] : Integer.MAX_VALUE;
+        separator.length == 1 && !hasAlignedColumns ? separator[0] : Integer.MAX_VALUE;
     data[0] = '\n';
   }
 
@@ -187,7 +187,7 @@ final class CsvTokenizer {
         at = next + 1;
         continue;
       }
-      if (isLineBreak(data[next]) && !allowsSpacesBeforeQuotes) {
+      if (isLineBreak(data[next]) && !hasAlignedColumns) {
         addField(at, next);
         return next;
       }

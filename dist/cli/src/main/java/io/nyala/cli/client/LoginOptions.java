@@ -3,6 +3,7 @@ package io.nyala.cli.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nyala.cli.archive.ClassArchive;
+import io.nyala.cli.command.SandboxPlugin;
 import io.nyala.jdbc.NyalaDriver;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -176,24 +177,19 @@ public final class LoginOptions {
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@" + home + "/conf/jvm/control.options",
-                "-Dnyala.home=" + home,
-                "-Dlog4j2.configurationFile=" + home + "/conf/control-log4j2.xml"));
+                "-Dnyala.home=" + home));
     command.addAll(
         new ClassArchive(Path.of(home), "control").classPathOptions(home + "/lib/control/*"));
-    command.addAll(List.of("io.nyala.cli.command.NyalaCommand", "login"));
+    command.add("io.nyala.cli.command.SandboxLoginMain");
+    command.add(principal == null ? SandboxPlugin.DEFAULT_USER : principal);
     if (dataDirectory != null) {
-      command.add("--data-dir=" + dataDirectory);
-    }
-    if (principal != null) {
-      command.add("--principal=" + principal);
+      command.add(dataDirectory.toString());
     }
     Process launcher = new ProcessBuilder(command).redirectErrorStream(true).start();
     List<String> lines =
         new String(launcher.getInputStream().readAllBytes(), UTF_8).lines().toList();
     if (launcher.waitFor() != 0 || lines.size() < 3) {
-      throw new CommandException(
-          String.join(" ", lines).replaceFirst("^nyala: ", "")
-              + ". Use -u <url> for another server");
+      throw new CommandException(String.join(" ", lines) + ". Use -u <url> for another server");
     }
     return lines.subList(lines.size() - 3, lines.size());
   }

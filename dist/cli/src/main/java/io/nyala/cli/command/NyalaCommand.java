@@ -31,15 +31,7 @@ public final class NyalaCommand implements Runnable {
    * its log is turned off. Leaving out Log4j saves the half second that it takes to start.
    */
   private static final List<String> COMMANDS_WITHOUT_LOG =
-      List.of(
-          "beeline",
-          "login",
-          "web",
-          "token",
-          "tenant",
-          "prepare",
-          HdfsCommand.NAME,
-          "sandbox start");
+      List.of("beeline", "web", "token", "tenant", "prepare", HdfsCommand.NAME, "sandbox start");
 
   @Spec private CommandSpec spec;
 
@@ -50,8 +42,7 @@ public final class NyalaCommand implements Runnable {
   public static void main(String[] arguments) {
     String line = String.join(" ", arguments) + " ";
     if (COMMANDS_WITHOUT_LOG.stream().anyMatch(command -> line.startsWith(command + " "))) {
-      System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
-      System.setProperty("slf4j.internal.verbosity", "WARN");
+      turnOffLog();
     }
     // The option parser picocli reads "@name" as a file of arguments. A Hadoop tool must get such
     // an argument unchanged.
@@ -88,7 +79,12 @@ public final class NyalaCommand implements Runnable {
             });
   }
 
-  private static String messageOf(Exception exception) {
+  static void turnOffLog() {
+    System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+    System.setProperty("slf4j.internal.verbosity", "WARN");
+  }
+
+  static String messageOf(Exception exception) {
     String message = exception.getMessage();
     return message == null ? exception.toString() : message;
   }

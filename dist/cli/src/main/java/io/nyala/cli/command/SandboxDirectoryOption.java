@@ -16,6 +16,13 @@ public class SandboxDirectoryOption {
               + " ~/.nyala/sandbox).")
   private @Nullable Path directory;
 
+  /** Returns the option as if it were given with this directory; null stands for the default. */
+  static SandboxDirectoryOption of(@Nullable Path directory) {
+    SandboxDirectoryOption option = new SandboxDirectoryOption();
+    option.directory = directory;
+    return option;
+  }
+
   public Optional<RunningSandbox> findRunning() {
     return SandboxPlugin.find().flatMap(plugin -> plugin.findRunning(path()));
   }

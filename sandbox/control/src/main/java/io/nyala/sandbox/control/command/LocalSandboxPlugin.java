@@ -21,7 +21,7 @@ import java.util.Optional;
 public final class LocalSandboxPlugin implements SandboxPlugin {
   @Override
   public List<Class<?>> commands() {
-    return List.of(QuickstartCommand.class, SandboxCommand.class, LoginCommand.class);
+    return List.of(QuickstartCommand.class, SandboxCommand.class);
   }
 
   @Override
