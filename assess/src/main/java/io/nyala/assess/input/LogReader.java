@@ -32,6 +32,10 @@ import java.util.regex.Pattern;
  * Reads the statements in logs of HiveServer2 and Impala, and in the audit of Ranger, Impala and
  * Nyala. Files are streamed. A statement that repeats in the same database is kept once, at its
  * first place in any of the files.
+ *
+ * <p>The database of a statement comes from its session's last USE in HiveServer2's log and in
+ * Impala's audit, from the record in impalad's log, and from the resource in the audit of Ranger
+ * and Nyala.
  */
 final class LogReader {
   /** Begins a record of Log4j, of glog, or of the log that Beeline prints. */

@@ -21,6 +21,10 @@ import org.junit.jupiter.api.Test;
  * rows, while spilling, and without optional rewrites. {@code -Dnyala.random.queries=100000} asks
  * for more of them; {@code -Dnyala.random.seed=N} begins elsewhere: a failure prints its own seed.
  * {@code -Dnyala.random.state=FILE} goes on where the last run with this file ended.
+ *
+ * <p>The queries use only what has the same meaning in both engines. They do not compare text with
+ * numbers or average decimals, and use LIMIT only with an ORDER BY on all columns. DOUBLE results
+ * may differ by 1e-9 of their size. {@code functions.tsv} translates the names of functions.
  */
 @Tag("slow")
 class RandomQueryTest {
