@@ -23,6 +23,11 @@ import java.util.Set;
  * <p>The order of rows and the number of written files can show the width of a stage. If a policy
  * hides the size of a table, only its scan follows the splits. Later stages follow the rows that
  * the user can see.
+ *
+ * <p>A hash stage counts the bytes that enter or leave it, and the query id chooses its hosts. The
+ * name of its table chooses the hosts of a scan. A remote table counts as large. A join on a grid
+ * uses all executors, and the reader of a shared result at least those of its producer. Without
+ * statistics, a fragment is not assumed to remove rows. With them, it keeps at least a thousandth.
  */
 public final class StageWidths {
   /**

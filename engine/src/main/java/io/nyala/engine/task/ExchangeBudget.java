@@ -11,6 +11,10 @@ import java.util.List;
  * of the query's memory limit is divided equally among the buffers. Each buffer gets at least 64
  * KiB, but never more than its configured size. The rest of the memory is left for the operators.
  * Buffers cannot spill; producers wait while a buffer is full.
+ *
+ * <p>A merge of sorted streams divides its buffer equally among the producers. They cut their pages
+ * to half of that share, but not below 16 KiB. A larger page is fetched only when the merge waits
+ * for it.
  */
 final class ExchangeBudget {
   private static final long MIN_BUFFER_BYTES = 64 << 10;

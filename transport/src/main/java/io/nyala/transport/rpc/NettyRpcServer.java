@@ -50,6 +50,12 @@ import org.slf4j.LoggerFactory;
  * Kerberos principals can complete the handshake, and all later traffic is encrypted. Calls on the
  * control channel and calls on the data channel (see {@link RpcChannel}) run on separate thread
  * pools.
+ *
+ * <p>Of the 4,096 connections, 512 may be unauthenticated, and 256 of these may come from one
+ * address. Beyond that, the oldest is closed. Its client starts again after a random delay, up to
+ * five times. A client gets its Kerberos ticket before it connects, with at most four requests to
+ * the KDC at once, and waits up to two minutes for it. The 15 seconds of a handshake begin
+ * afterwards.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no action
 public final class NettyRpcServer implements AutoCloseable {

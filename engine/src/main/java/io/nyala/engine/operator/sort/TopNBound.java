@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * Holds the sort keys of the Nth row that a top-N has found so far (the cutoff). Only rows that
  * come before the cutoff can change the result. The drivers of a task share one instance, which
  * keeps the best of their cutoffs. Thread-safe.
+ *
+ * <p>The bound also skips partitions and row groups. Splits are therefore read in the order of
+ * their paths, reversed for DESC.
  */
 public final class TopNBound {
   /**

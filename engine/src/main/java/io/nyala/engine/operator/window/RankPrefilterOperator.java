@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The operator never spills. It gives up and passes all further rows on if the partitions need
  * too much memory, if memory is short, or if it drops few rows.
+ *
+ * <p>Only 64 bits of the first sort key are compared: the whole seconds of a timestamp, and 18
+ * digits or about eight other bytes of a string, without fixed separators. Rows that tie are kept,
+ * and the window ranks them exactly. A thread holds its part of an eighth of the query's memory, at
+ * most 64 MiB.
  */
 public final class RankPrefilterOperator implements Operator {
   /** The limit for the partitions, and also the limit for the held rows. */

@@ -14,6 +14,9 @@ import org.apache.thrift.protocol.TMessage;
  * Repeats an HTTP call that was refused with TRY_ANOTHER_COORDINATOR, because only Nyala's driver
  * repeats such a call by itself. The call holds no thread between its runs. Serves one HTTP
  * request; successive runs may use different threads.
+ *
+ * <p>A cancel that Nyala's driver sends over a second connection is repeated too, because such a
+ * call has no ordinal.
  */
 final class CallRepetition {
   private static final long FIRST_PAUSE_MILLIS = 250;

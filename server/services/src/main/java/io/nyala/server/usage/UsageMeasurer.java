@@ -21,6 +21,16 @@ import java.util.concurrent.locks.ReentrantLock;
  * Measures the directories of tenants, and corrects their counters. Each pause between measurements
  * is a multiple of the time that the last one took, so a large tenant cannot occupy the NameNode.
  * Thread-safe; blocks.
+ *
+ * <p>One coordinator asks for a content summary of each outermost directory. It subtracts the
+ * staging directories of running writes, and adds the commits during its run. A race therefore
+ * counts a file twice rather than never.
+ *
+ * <p>The pause is 300 times the duration, and 30 times after DROP, TRUNCATE or ALTER. A refusal
+ * measures first after such a statement, for a write above a hundredth of the limit, if measuring
+ * takes under half a second, or if ten times its duration has passed. Executors delete the files of
+ * a stopped Iceberg write in the background. For 30 seconds, measurements therefore stay out of the
+ * history, and are repeated as after a DROP.
  */
 final class UsageMeasurer {
   /** A measurement of this duration costs no more than the write that asks for it. */

@@ -33,6 +33,9 @@ import org.apache.hadoop.hive.metastore.api.Partition;
  * The partitions of one {@link CachedTable}. All names are loaded at once, and decide which
  * partitions the table has. A partition itself is fetched when a statement first needs it, and does
  * not change afterwards. Thread-safe; blocks on the metastore.
+ *
+ * <p>Only the metastore knows whether another table has taken the name, so each call for partitions
+ * is followed by one for the table.
  */
 final class CachedPartitions {
   private static final int PARTITIONS_PER_CALL = 1_000;

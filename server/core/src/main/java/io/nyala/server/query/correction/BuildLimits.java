@@ -7,7 +7,13 @@ import io.nyala.planner.plan.JoinSides;
 import io.nyala.planner.plan.JoinSides.Spread;
 import java.util.Set;
 
-/** Chooses the size at which the build side of a join counts as a mistake of the plan. */
+/**
+ * Chooses the size at which the build side of a join counts as a mistake of the plan.
+ *
+ * <p>A broadcast has the broadcast limit. A side that is gathered into one task may have four times
+ * its estimate, and at least that limit. A divided side may have four times the larger estimate of
+ * both sides, and at least the broadcast limit times half the number of executors.
+ */
 record BuildLimits(OptimizerSettings settings, Set<Long> formerBuildSides) {
   /** A build side is far too large at this multiple of the estimates of both sides. */
   private static final double ERROR_FACTOR = 4;

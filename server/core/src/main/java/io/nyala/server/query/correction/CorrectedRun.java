@@ -27,6 +27,10 @@ import org.slf4j.LoggerFactory;
  * <p>All runs share the statement's snapshot, start time, open write and place in its pool. The new
  * plan is made while the old run waits. If there is no better plan, the old run goes on, so a
  * correction never fails a query. Used by the statement's thread.
+ *
+ * <p>The runs also share the query id. A side that has not ended is assumed to have four times its
+ * count, or more if its scan has read few of its splits. The count of a finished side is exact,
+ * unless a runtime filter may have reduced it.
  */
 public final class CorrectedRun {
   private static final Logger LOG = LoggerFactory.getLogger(CorrectedRun.class);

@@ -29,6 +29,12 @@ import java.util.Set;
  * <p>The user can tell from which partitions rows or errors come. For a hidden scan, the search
  * therefore ends at the very partition that completes the rows, however many hidden partitions
  * precede or follow it. An instance is used once.
+ *
+ * <p>Without a policy, the search needs 16 partitions and ends after a quarter of them. It skips
+ * scans of at most 200 partitions and 16 MiB. If the first directory or an Iceberg scan has more
+ * than 1,000 files, it begins with the first 1,000, 8,000 and so on. A hidden scan lists whole
+ * directories instead. The search pins no files, so a concurrent write cannot fail it: if a counted
+ * file is gone, the statement reads all partitions.
  */
 final class LimitSearch {
   /** The rows of a greater limit are not worth counting first. */

@@ -28,6 +28,11 @@ import org.slf4j.LoggerFactory;
  * <p>Every coordinator runs this cleanup, which is called a sweep. The age of a record or marker
  * counts from the time at which this coordinator first saw it. Ages are measured with a monotonic
  * clock, so a change of the system time removes nothing early.
+ *
+ * <p>A sweep runs every five minutes, or more often if records are kept only briefly. A record
+ * without a live owner stays for {@code nyala.session.idle.timeout}, at most a day, and one with
+ * another key or a newer format for seven days. The markers {@code keeps} and {@code alone} go with
+ * their record or an hour after it, and {@code taken} markers after a day.
  */
 final class AbandonedSessionSweeper {
   private static final Logger LOG = LoggerFactory.getLogger(AbandonedSessionSweeper.class);

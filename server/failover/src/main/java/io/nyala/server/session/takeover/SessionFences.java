@@ -11,6 +11,9 @@ import io.nyala.storage.hdfs.SessionMarkers;
  * other's marker. At most one coordinator therefore proceeds. A marker's name contains the session
  * key, which identifies the session, and the epoch, a number that grows each time the session gets
  * an owner.
+ *
+ * <p>A move from an owner that answers needs no marker. A session that is closed during an outage
+ * keeps its {@code alone} marker until its record is deleted.
  */
 final class SessionFences {
   private static final String OFFLINE_MARKER = ".alone.";

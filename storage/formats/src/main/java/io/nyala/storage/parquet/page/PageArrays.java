@@ -7,6 +7,9 @@ import java.util.Arrays;
  * Reuses the arrays of pages within one scan. Some writers store a whole column chunk in one page
  * of many megabytes. A new array of that size must be filled with zeros, and causes collections
  * that copy the other pages in use. Thread-safe.
+ *
+ * <p>Only the thread that decodes a page releases its array. Idle arrays are weakly referenced, and
+ * need no memory reservation.
  */
 public final class PageArrays {
   private static final int MIN_REUSED_BYTES = 8 << 10;
