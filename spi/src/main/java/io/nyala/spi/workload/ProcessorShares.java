@@ -24,7 +24,8 @@ import java.util.function.LongSupplier;
  * <p>The light pool is charged for the reserved processors, even if they stay idle. A light pool
  * that keeps processors reserved for long therefore becomes heavy itself, and cannot withhold more
  * than its share from the other pools, or one and a half times its share with queries that only
- * wait. A pool that is alone never waits.
+ * wait. On two processors, one of two equal pools thus stays light if it has a query running for
+ * less than 45 to 75 % of the time. A pool that is alone never waits.
  *
  * <p>Each call that changes the state takes time in proportion to the number of recently active
  * pools. Not thread-safe, except for {@link #isHeavy}.

@@ -13,6 +13,9 @@ import java.util.regex.Pattern;
  * appends statements, for at most {@link #MAX_WRITE_TIME} and within one day in UTC. The files have
  * the same name and differ in their suffix. A segment is closed once its index file exists.
  *
+ * <p>A file's path is {@code day=<date>/<time>_<process>[-excess]<suffix>}. {@link FileKind}
+ * describes the suffixes and their formats.
+ *
  * @param writerId identifies the coordinator process that writes the segment, and ends with a
  *     suffix if the segment is of the kind {@link Kind#EXCESS}
  */

@@ -9,7 +9,12 @@ import java.util.Map;
  * the planner's estimate. Later runs get what the earlier runs have needed. The grant is also the
  * query's memory limit, so a grant that is too small makes only this query spill or fail.
  *
- * <p>The measurements are kept in the coordinator's memory. Thread-safe.
+ * <p>The first grant is 16 MB for each thread (2 to 16), plus twice the planner's estimate. Later
+ * grants follow the measured peak of the same user's statement, even with other literals. They grow
+ * in proportion to the input, and at least double after a run that has spilled.
+ *
+ * <p>The measurements of 10,000 statements are kept in the coordinator's memory, until it restarts.
+ * Thread-safe.
  */
 public final class MemoryEstimates {
   private static final int MAX_STATEMENTS = 10_000;

@@ -21,7 +21,9 @@ import org.slf4j.LoggerFactory;
  * a directory in ZooKeeper. The owner reads its inbox several times a second. Each read renews the
  * owner's lease, which is the right to serve its sessions for a fixed short time. The requesting
  * coordinator waits until the owner removes the request, or until one lease duration has passed. In
- * both cases, the owner has stopped serving the session.
+ * both cases, the owner has stopped serving the session. With a lease of one second, the wait takes
+ * up to 0.2 seconds if the owner is alive, and 1.1 seconds after a crash. There is no wait once
+ * ZooKeeper has dropped the owner.
  *
  * <p>A period is a span in which the lease was renewed without a gap. An epoch is a number that
  * grows each time a session gets an owner. Thread-safe.
