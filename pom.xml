@@ -52,7 +52,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Versions live only in this file. Reasons for pins stand in docs/design/dependencies.md. -->
+    <!-- Versions live only in this file. Reasons for pins stand in docs/design/releases.md. -->
     <hadoop.version>3.5.0</hadoop.version>
     <!-- optional connectors, see dist/add-ons; the AWS SDK is the one that hadoop-aws was built with -->
     <awssdk.version>2.35.4</awssdk.version>
@@ -391,7 +391,7 @@
       </dependency>
       <dependency><groupId>org.jooq</groupId><artifactId>joou-java-6</artifactId><version>0.9.5</version></dependency>
 
-      <!-- Ranger's policy engine; exclusions measured, see docs/design/dependencies.md -->
+      <!-- Ranger's policy engine; exclusions measured, see docs/design/releases.md -->
       <dependency>
         <groupId>org.apache.ranger</groupId><artifactId>ranger-plugins-common</artifactId><version>${ranger.version}</version>
         <exclusions>

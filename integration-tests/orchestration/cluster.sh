@@ -17,7 +17,7 @@ fail() { echo "FAILED: $*" >&2; exit 1; }
 need() {
   local program
   for program; do
-    command -v "$program" >/dev/null || fail "$program is missing; see docs/testing.md"
+    command -v "$program" >/dev/null || fail "$program is missing; see docs/design/testing.md"
   done
 }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Tables STORED BY JDBC against a real MySQL, with both drivers that {@code nyala add} installs.
- * See docs/testing.md.
+ * See docs/design/testing.md.
  */
 @Tag("slow")
 class MysqlTablesTest {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @EnabledIfSystemProperty(
     named = "nyala.test.directories",
     matches = ".+",
-    disabledReason = "needs storage servers; see docs/testing.md")
+    disabledReason = "needs storage servers; see docs/design/testing.md")
 @ExtendWith(TestSandbox.class)
 class FileSystemsTest {
   private final String database = "fs_" + UUID.randomUUID().toString().substring(0, 8);

@@ -89,7 +89,7 @@ final class DocumentationTest {
     }
     Set<String> missing = new HashSet<>();
     for (Path page : pages()) {
-      if (page.startsWith(TOP.resolve("docs/design")) || page.endsWith("docs/testing.md")) {
+      if (page.startsWith(TOP.resolve("docs/design"))) {
         Matcher names = CLASS.matcher(Files.readString(page));
         while (names.find()) {
           if (!classes.contains(names.group(1))) {
