@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.apache.commons.compress.archivers.tar.TarFile;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipFile;
@@ -35,6 +36,11 @@ import org.apache.commons.compress.archivers.zip.ZipMethod;
 record Archive(List<Member> members, Closeable file) implements Closeable {
   private static final int TAR_BLOCK_BYTES = 512;
   private static final int TAR_SIGNATURE_OFFSET = 257;
+
+  /** These sizes allow about 100,000 members. */
+  private static final long MAX_ZIP_LIST_BYTES = 16 << 20;
+
+  private static final long MAX_TAR_LIST_BYTES = 128 << 20;
 
   /** The methods whose decoders need little memory, whatever the archive declares. */
   private static final Set<Integer> ZIP_METHODS =
@@ -67,10 +73,13 @@ record Archive(List<Member> members, Closeable file) implements Closeable {
   }
 
   static Archive openZip(Path path, ConsolePrompter console) throws IOException {
+    MemberListChannel channel = new MemberListChannel(path, MAX_ZIP_LIST_BYTES, console);
     ZipFile zip;
     try {
-      zip = ZipFile.builder().setPath(path).get();
+      zip = ZipFile.builder().setSeekableByteChannel(channel).get();
+      channel.endList();
     } catch (IOException e) {
+      channel.close();
       // The list of members stands at the end of the file.
       throw new IOException("it ends too early, or its list of files is damaged", e);
     }
@@ -114,7 +123,10 @@ record Archive(List<Member> members, Closeable file) implements Closeable {
     if (!hasOnlyZerosFrom(path, Math.max(0, Files.size(path) - TAR_BLOCK_BYTES))) {
       throw new EOFException();
     }
-    TarFile tar = new TarFile(path, UTF_8.name());
+    MemberListChannel channel = new MemberListChannel(path, MAX_TAR_LIST_BYTES, console);
+    TarFile tar =
+        new TarFile(channel, TarConstants.DEFAULT_BLKSIZE, TAR_BLOCK_BYTES, UTF_8.name(), false);
+    channel.endList();
     List<Member> members = new ArrayList<>();
     Map<String, TarArchiveEntry> filesByName = new HashMap<>();
     long end = 0;

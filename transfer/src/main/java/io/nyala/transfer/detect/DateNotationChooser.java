@@ -92,7 +92,18 @@ final class DateNotationChooser {
         chooseDateOrder(column, dates),
         centuryWindowStart(column.name, dates),
         usesPattern ? column.rules.datePatterns() : List.of(),
-        usesPattern ? column.rules.epoch() : chooseEpoch(column, type, isTypeGiven, mark));
+        usesPattern ? givenEpoch(column) : chooseEpoch(column, type, isTypeGiven, mark));
+  }
+
+  private @Nullable EpochUnit givenEpoch(ColumnProfile column) {
+    EpochUnit unit = column.rules.epoch();
+    return unit == null ? null : inThisFile(unit);
+  }
+
+  private EpochUnit inThisFile(EpochUnit unit) {
+    return unit == EpochUnit.SPREADSHEET && options.countsFrom1904
+        ? EpochUnit.SPREADSHEET1904
+        : unit;
   }
 
   /** Returns the unit of a column's numbers; null if it has none, or dates such as 20240131. */
@@ -109,13 +120,13 @@ final class DateNotationChooser {
                 ? isCompact
                 : isCompactDate(example) && COMPACT_DIGITS.matcher(example.text()).matches());
     if (column.rules.epoch() != null && !isForOtherColumns) {
-      return column.rules.epoch();
+      return givenEpoch(column);
     }
     if (isCompact) {
       return null;
     }
     BigDecimal number = numberOf(example, mark);
-    EpochUnit likeliest = EpochUnit.likeliestFor(number);
+    EpochUnit likeliest = inThisFile(EpochUnit.likeliestFor(number));
     if (isTypeGiven && isSpreadsheetDay(number) && !options.guessesNothing) {
       console.note(
           "Column " + column.name + ": " + example + " is read as " + describe(likeliest, number));
@@ -123,6 +134,8 @@ final class DateNotationChooser {
     }
     List<ConsolePrompter.Choice<EpochUnit>> choices =
         Stream.concat(Stream.of(likeliest), Arrays.stream(EpochUnit.values()))
+            .filter(unit -> unit != EpochUnit.SPREADSHEET1904 || options.countsFrom1904)
+            .map(this::inThisFile)
             .distinct()
             .filter(unit -> unit.toTime(number) != null)
             .map(

@@ -37,7 +37,32 @@ final class JsonMetadata {
   private static final Pattern ROW_LISTS =
       Pattern.compile("(?i)data|results?|rows|records|items|hits|features|value");
 
+  /** Members with these names say what a data set is, and where it comes from. */
+  private static final Pattern CAPTIONS =
+      Pattern.compile(
+          "(?i).*meta_?data|[_$@]*(title|description|readme|comment|notes?|source|licen[cs]e|attribution"
+              + "|disclaimer|query|type|(last_?)?(updated?|modified)(_?at)?|generator|timestamp)");
+
+  /**
+   * Members with these names say whose the rows are, so that the rows are incomplete without them.
+   */
+  private static final Pattern OWNERS =
+      Pattern.compile(
+          ".+(Id|ID|No|Number)|(?i:.+[_ -](id|no|number)|(order|invoice|customer|account|patient|user).*)");
+
   private JsonMetadata() {}
+
+  static boolean namesRows(String key) {
+    return ROW_LISTS.matcher(key).matches();
+  }
+
+  static boolean isCaption(JsonOutline member) {
+    return CAPTIONS.matcher(member.key()).matches();
+  }
+
+  static boolean isOwner(JsonOutline member) {
+    return OWNERS.matcher(member.key()).matches();
+  }
 
   /**
    * Returns the members of an object that are not metadata. An array of objects with a name such as

@@ -67,6 +67,13 @@ record JsonOutline(String key, Kind kind, String text, long size, List<JsonOutli
         : children.stream().filter(child -> child.key.equals(name)).findFirst().orElse(null);
   }
 
+  /** Returns the number of scalars in the value. A child that the outline lacks counts as one. */
+  long valueCount() {
+    return isScalar()
+        ? 1
+        : size - children.size() + children.stream().mapToLong(JsonOutline::valueCount).sum();
+  }
+
   List<String> keys() {
     return children.stream().map(JsonOutline::key).toList();
   }

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the rows of a JSON document. It asks the user, unless the document has one table and
- * otherwise only {@link JsonMetadata}.
+ * Finds the rows of a JSON document. It asks the user, unless the document is one record, or has
+ * one table and otherwise only members that describe it.
  */
 final class JsonTableFinder {
   private static final int MAX_CHOICES = 8;
@@ -28,6 +28,9 @@ final class JsonTableFinder {
 
   /** An array with one object is one row, unless that object holds a table with this many rows. */
   private static final int MIN_INNER_ROWS = 20;
+
+  /** An object with this many scalars of its own is a record, and not an envelope around rows. */
+  private static final int MIN_RECORD_SCALARS = 10;
 
   /**
    * A place in the document, and a way to read rows from it.
@@ -82,7 +85,61 @@ final class JsonTableFinder {
       tables.remove(obvious);
       tables.add(0, obvious);
     }
-    return tables.isEmpty() ? WHOLE : ask(tables, WHOLE);
+    if (tables.isEmpty()) {
+      return WHOLE;
+    }
+    if (!options.guessesNothing && isRecord(tables, ownScalarCount() / 2)) {
+      console.note(
+          "The document is one row, and its arrays are JSON text. For the rows of an array, use an option such as "
+              + option(tables.get(0), false));
+      return WHOLE;
+    }
+    if (!options.guessesNothing && tables.size() == 1 && isInEnvelope(tables.get(0))) {
+      noteChoice(tables.get(0));
+      return tables.get(0);
+    }
+    return ask(tables, WHOLE);
+  }
+
+  private long ownScalarCount() {
+    return root.children().stream().filter(JsonOutline::isScalar).count();
+  }
+
+  /** Returns whether the outer object is a record, of which the tables are only details. */
+  private boolean isRecord(List<Table> tables, long maxRows) {
+    return ownScalarCount() >= MIN_RECORD_SCALARS
+        && JsonMetadata.findData(root).stream().filter(JsonOutline::isScalar).count() * 2
+            >= MIN_RECORD_SCALARS
+        && tables.stream()
+            .allMatch(
+                table ->
+                    table.rowCount() <= maxRows
+                        && !table.path().steps().isEmpty()
+                        && table.path().steps().stream()
+                            .noneMatch(
+                                step -> step.key() != null && JsonMetadata.namesRows(step.key())));
+  }
+
+  /** Returns whether the table is a member of the outer object, whose other members describe it. */
+  private boolean isInEnvelope(Table table) {
+    if (table.path().steps().size() != 1
+        || !holdsObjects(table)
+        || root.size() != root.children().size()
+        || ownScalarCount() >= MIN_RECORD_SCALARS) {
+      return false;
+    }
+    JsonOutline rows = Objects.requireNonNull(table.path().find(root));
+    List<JsonOutline> others =
+        JsonMetadata.findData(root).stream()
+            .filter(member -> !member.key().equals(rows.key()))
+            .toList();
+    if (others.stream().allMatch(JsonMetadata::isCaption)) {
+      return rows.size() >= MIN_LIST_SIZE || JsonMetadata.namesRows(rows.key());
+    }
+    return rows.size() >= MIN_INNER_ROWS
+        && others.stream().noneMatch(JsonMetadata::isOwner)
+        && others.stream().mapToLong(JsonOutline::valueCount).sum()
+            < rows.size() * rows.children().get(0).size();
   }
 
   private boolean isPageAndRows() {
@@ -107,7 +164,12 @@ final class JsonTableFinder {
       return plain;
     }
     List<Table> tables = tablesAt(value, path);
-    if (!tables.isEmpty()) {
+    // A few objects, such as two addresses, may well be the columns of one row.
+    boolean hasFewObjects =
+        path.steps().size() == 1
+            && value.size() < MIN_LIST_SIZE
+            && value.children().stream().allMatch(member -> member.kind() == Kind.OBJECT);
+    if (!tables.isEmpty() && !hasFewObjects) {
       return ask(tables, plain);
     }
     collectTables(value, path, tables);
@@ -284,6 +346,9 @@ final class JsonTableFinder {
                     new ConsolePrompter.Choice<>(meaning(table), option(table, hasKey), table)));
     if (asOneRow != null) {
       choices.add(
+          !hasKey && tables.size() > 1 && isRecord(tables, MIN_DICTIONARY_SIZE)
+              ? 0
+              : choices.size(),
           new ConsolePrompter.Choice<>(
               "the whole object is one row",
               hasKey ? "--json-rows elements" : "--json-key .",

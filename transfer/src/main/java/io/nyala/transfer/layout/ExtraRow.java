@@ -17,6 +17,7 @@ record ExtraRow(long line, String description, Role role, boolean isCertain) {
     /** A first row that has text where the other rows have values, but is complete like them. */
     ODD_FIRST_ROW("units or more column names"),
     REPEATED_HEADER("a repetition of the header"),
+    MOVED_HEADER("a header below the data"),
     RULE("a dividing line"),
     TOTAL("a total"),
     NOTE("a note");

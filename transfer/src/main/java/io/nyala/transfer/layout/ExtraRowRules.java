@@ -110,7 +110,19 @@ final class ExtraRowRules {
 
   /** Concatenated files have a byte order mark before each header. */
   private static List<String> textsOf(RowShape row) {
-    return row.texts().stream().map(text -> text.replace("\ufeff", "")).toList();
+    return row.texts().stream().map(ExtraRowRules::withoutMark).toList();
+  }
+
+  /** Behind a byte order mark, the quotes of a field were read as text. */
+  private static String withoutMark(String text) {
+    return text.startsWith("\ufeff") ? text.substring(1).replaceFirst("^\"(.*)\"$", "$1") : text;
+  }
+
+  private @Nullable ExtraRow findRepeatedHeader(RowShape row) {
+    boolean beginsFile = row.firstText().startsWith("\ufeff");
+    return (width > 1 || beginsFile) && headerTexts.contains(textsOf(row))
+        ? new ExtraRow(row.raw, Role.REPEATED_HEADER, beginsFile || shapes.hasValueColumns())
+        : null;
   }
 
   /** Takes the next row. Returns whether more rows are needed. */
@@ -249,7 +261,7 @@ final class ExtraRowRules {
       return false;
     }
     Cell cell = row.cell(column);
-    String text = cell == null ? "" : cell.strippedText().replace("\ufeff", "");
+    String text = cell == null ? "" : withoutMark(cell.strippedText());
     return firstTextsAbove.contains(text) || text.startsWith("# ") || RowShape.isRule(row, 3);
   }
 
@@ -261,8 +273,9 @@ final class ExtraRowRules {
           raw, Role.RULE, isFirst || raw.filledCellCount() == 1 || shapes.hasValueColumns());
     }
     RowShape row = new RowShape(raw);
-    if (width > 1 && headerTexts.contains(textsOf(row))) {
-      return new ExtraRow(raw, Role.REPEATED_HEADER, shapes.hasValueColumns());
+    ExtraRow repeated = findRepeatedHeader(row);
+    if (repeated != null) {
+      return repeated;
     }
     if (width > 1 && titleTexts.contains(textsOf(row))) {
       return new ExtraRow(raw, Role.NOTE, true);
@@ -379,8 +392,16 @@ final class ExtraRowRules {
     if (row.filled == 1 && LayoutWords.isRowCount(text)) {
       return new ExtraRow(row.raw, Role.NOTE, width > 1 || isSetOff || text.startsWith("("));
     }
-    if (width > 1 && headerTexts.contains(textsOf(row))) {
-      return new ExtraRow(row.raw, Role.REPEATED_HEADER, shapes.hasValueColumns());
+    ExtraRow repeated = findRepeatedHeader(row);
+    if (repeated != null) {
+      return repeated;
+    }
+    // Sorting the lines of a file moves a header with a byte order mark to the end.
+    if (table.header().isEmpty()
+        && text.startsWith("\ufeff")
+        && !row.hasValues()
+        && shapes.misfits(row).count() > 1) {
+      return new ExtraRow(row.raw, Role.MOVED_HEADER, true);
     }
     boolean isWord = row.kind(first) == Kind.WORD;
     boolean isAmongValues = isWord && shapes.kind(first).isValue();

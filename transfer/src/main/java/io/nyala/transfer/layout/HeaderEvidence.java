@@ -141,6 +141,15 @@ final class HeaderEvidence {
 
   /** Judges a row of words above words. Each column votes. */
   private Verdict judgeText() {
+    if (row.texts().stream().allMatch(text -> text.matches("[-.?]+"))) {
+      return Verdict.PROBABLY_DATA;
+    }
+    if (row.columns().anyMatch(this::isCategory)
+        && row.columns().anyMatch(this::isSentenceAmongSentences)
+        && row.columns()
+            .allMatch(column -> isCategory(column) || isSentenceAmongSentences(column))) {
+      return Verdict.DATA;
+    }
     // Programs write the index of their rows without a heading.
     int headerVotes = !row.has(0) && below.rows.stream().allMatch(other -> other.has(0)) ? 1 : 0;
     int dataVotes = 0;
@@ -157,6 +166,32 @@ final class HeaderEvidence {
       return Verdict.UNDECIDED;
     }
     return dataVotes > headerVotes ? Verdict.PROBABLY_DATA : Verdict.PROBABLY_HEADER;
+  }
+
+  /** Returns whether the cell is one of a few labels, of which each row below has one. */
+  private boolean isCategory(int column) {
+    List<String> values = valuesBelow(column);
+    long labels = values.stream().distinct().count();
+    return values.size() == below.rows.size()
+        && labels > 1
+        && labels * 5 <= values.size()
+        && !LayoutWords.isHeading(row.text(column))
+        && shareBelow(
+                column,
+                other ->
+                    other.text(column).equals(row.text(column))
+                        && !other.texts().equals(row.texts()))
+            >= 0.1;
+  }
+
+  /** The questions of a survey are headings, although they are sentences too. */
+  private boolean isSentenceAmongSentences(int column) {
+    String text = row.text(column);
+    return LayoutWords.isSentence(text)
+        && !text.endsWith("?")
+        && !text.endsWith(":")
+        && !LayoutWords.isHeading(text)
+        && shareBelow(column, other -> LayoutWords.isSentence(other.text(column))) > 0.5;
   }
 
   /** Returns 1 if the cell is a heading, -1 if it is one of the column's values, and 0 in doubt. */

@@ -169,7 +169,7 @@ final class ExportRecognizer {
   private static boolean isUndecided(long line, ReadOptions given) {
     return !given.skippedLines.contains(line)
         && !given.layout.keptLines.contains(line)
-        && line <= given.layout.lines.last();
+        && line <= given.layout.lines().last();
   }
 
   private static String furtherTotals(List<Long> lines) {

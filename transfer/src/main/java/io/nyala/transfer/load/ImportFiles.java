@@ -16,6 +16,7 @@ import io.nyala.transfer.read.CsvGrid;
 import io.nyala.transfer.read.HiveTextFormat;
 import io.nyala.transfer.read.InputFile;
 import io.nyala.transfer.read.ReadOptions;
+import io.nyala.transfer.read.StrayQuotes;
 import io.nyala.transfer.read.ValueOptions;
 import io.nyala.transfer.read.XlsGrid;
 import io.nyala.transfer.read.XlsxWorkbook;
@@ -93,10 +94,7 @@ public final class ImportFiles implements Closeable {
     TransferFormat format = file.detectFormat(this.options);
     ReadOptions options = exports.optionsFor(file, format, this.options);
     switch (format) {
-      case CSV, TSV -> {
-        CsvGrid grid = new CsvGrid(file, format, options);
-        files.add(SchemalessFile.ofCsv(grid, grid.options(), console));
-      }
+      case CSV, TSV -> addCsv(file, format, options, console);
       case JSON, JSONL ->
           files.add(new SchemalessFile(openJson(file, format, options), options, console));
       case XLSX -> addSheets(openWorkbook(file).chooseSheets(options), options, console);
@@ -105,6 +103,20 @@ public final class ImportFiles implements Closeable {
           files.add(
               new FileWithSchema(
                   new ColumnarFile(file.uncompressedFile(), format, console), options, console));
+    }
+  }
+
+  private void addCsv(
+      InputFile file, TransferFormat format, ReadOptions options, ConsolePrompter console)
+      throws IOException {
+    CsvGrid grid = new CsvGrid(file, format, options);
+    try {
+      files.add(SchemalessFile.ofCsv(grid, grid.options(), console));
+    } catch (StrayQuotes.FoundLate e) {
+      ReadOptions bare = options.copy();
+      bare.hasNoQuotes = true;
+      bare.separator = String.valueOf(grid.separator());
+      addCsv(file, format, bare, console);
     }
   }
 
@@ -120,7 +132,9 @@ public final class ImportFiles implements Closeable {
 
   private void addGrid(CellGrid grid, ReadOptions options, ConsolePrompter console)
       throws IOException {
-    files.add(new SchemalessFile(new GridTable(grid, options, console), options, console));
+    ReadOptions forSheet = options.copy();
+    forSheet.countsFrom1904 = grid.countsFrom1904();
+    files.add(new SchemalessFile(new GridTable(grid, forSheet, console), forSheet, console));
   }
 
   private static CellTable openJson(InputFile file, TransferFormat format, ReadOptions options)

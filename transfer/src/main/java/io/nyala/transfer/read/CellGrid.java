@@ -30,4 +30,9 @@ public interface CellGrid {
   default List<MergedRange> mergedRanges() throws IOException {
     return List.of();
   }
+
+  /** Returns whether the grid is a sheet whose workbook counts days from 1904. */
+  default boolean countsFrom1904() {
+    return false;
+  }
 }

@@ -120,6 +120,7 @@ public final class CsvGrid implements CellGrid {
         if (fields.lineCount() > 1
             && !isQuoteConfirmed
             && SwallowedRows.isSuspect(fields, dialect.separatorText())) {
+          restartIfQuotesAreText();
           throw file.fileConsole()
               .error(
                   SwallowedRows.describe(fields)
@@ -133,7 +134,15 @@ public final class CsvGrid implements CellGrid {
       }
       file.requireUnchanged();
     } catch (CsvTokenizer.SyntaxException e) {
+      restartIfQuotesAreText();
       throw syntaxError(e);
+    }
+  }
+
+  private void restartIfQuotesAreText() throws IOException {
+    if (!isQuoteConfirmed && StrayQuotes.areText(file, encoding, dialect)) {
+      file.fileConsole().note(StrayQuotes.NOTE);
+      throw new StrayQuotes.FoundLate();
     }
   }
 

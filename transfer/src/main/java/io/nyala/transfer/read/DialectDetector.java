@@ -182,6 +182,11 @@ final class DialectDetector {
     CsvSample parsed = sample.parse(dialect, hasDoubleQuotes ? ALL_ROWS : SAMPLE_ROWS);
     CsvDialect bare = dialect.withQuote(NONE);
     CsvRow swallowing = findSwallowingRow(parsed);
+    if ((swallowing != null || parsed.hasSyntaxError())
+        && StrayQuotes.areText(file, encoding, dialect)) {
+      console.note(StrayQuotes.NOTE);
+      return bare;
+    }
     if (swallowing != null) {
       isQuoteConfirmed = true;
       return console.ask(
@@ -192,8 +197,7 @@ final class DialectDetector {
     }
     if (parsed.hasSyntaxError()) {
       if (dialect.separator() == '\t' && hasOnlyStrayQuotes(sample.parse(bare, ALL_ROWS))) {
-        console.note(
-            "Quotes are read as text, because they enclose no field. Use --quote to change that");
+        console.note(StrayQuotes.NOTE);
         return bare;
       }
       return dialect;

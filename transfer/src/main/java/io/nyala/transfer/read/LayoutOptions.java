@@ -1,5 +1,7 @@
 package io.nyala.transfer.read;
 
+import io.nyala.cli.client.CommandException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -32,8 +34,9 @@ public final class LayoutOptions {
       names = "--lines",
       paramLabel = "<first-last>",
       converter = LineRangeConverter.class,
-      description = "Lines that hold the table and its header, such as 5-20 or 5-.")
-  public LineRange lines = new LineRange(1, Long.MAX_VALUE);
+      description =
+          "Lines that hold the table and its header, such as 5-20 or 5-. If repeated, the last range must lie within the others.")
+  private List<LineRange> lineRanges = new ArrayList<>();
 
   @Option(
       names = "--columns",
@@ -61,6 +64,19 @@ public final class LayoutOptions {
 
   /** The column names of the table to fill; empty for a new table. */
   public List<String> targetColumns = List.of();
+
+  /** Returns the lines to read. The answer to a question may narrow an earlier {@code --lines}. */
+  public LineRange lines() {
+    LineRange lines = new LineRange(1, Long.MAX_VALUE);
+    for (LineRange next : lineRanges) {
+      if (next.first() < lines.first() || next.last() > lines.last()) {
+        throw new CommandException(
+            "--lines " + next + " does not lie within --lines " + lines + ". Give only one range");
+      }
+      lines = next;
+    }
+    return lines;
+  }
 
   /** Reads the value of {@code --lines} or {@code --columns}. */
   public static final class LineRangeConverter implements CommandLine.ITypeConverter<LineRange> {

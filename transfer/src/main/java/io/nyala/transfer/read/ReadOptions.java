@@ -167,6 +167,9 @@ public final class ReadOptions implements Cloneable {
   /** Whether the file is in Hive's text format. This is detected, and is not an option. */
   public boolean isHiveText;
 
+  /** Whether the file is a workbook that counts days from 1904. This is not an option. */
+  public boolean countsFrom1904;
+
   @CommandLine.Mixin public ArchiveOptions archives = new ArchiveOptions();
 
   /** The types that an export has recorded for the columns of the file; empty for other files. */
@@ -189,7 +192,7 @@ public final class ReadOptions implements Cloneable {
         || (separator != null && separator.length() > 1)
         || (headerLine != null && headerLine != 1)
         || layout.headerRows != null
-        || layout.lines.first() > 1
+        || layout.lines().first() > 1
         || layout.columns != null
         || centuryWindowStart != null
         || values.givesOtherNotation();

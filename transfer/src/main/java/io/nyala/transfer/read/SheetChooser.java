@@ -26,8 +26,19 @@ final class SheetChooser {
               + "|definitions|disclaimer|copyright|hinweise?|inhalt|deckblatt|titel|impressum|erläuterungen|sommaire|lisez.moi|notas|índice"
               + "|toelichting|说明|目次|설명)[\\W\\d_]*");
 
-  /** A sheet that is not empty, with its first rows. */
-  private record Sheet(String name, CellGrid grid, List<RawRow> rows, boolean isHidden) {
+  private static final Pattern HEADING_OF_CODE_BOOK =
+      Pattern.compile("(?i)(column|variable|field|attribute)s?([ _]?names?)?");
+  private static final Pattern CORNER_OF_PIVOT_TABLE =
+      Pattern.compile(
+          "Row Labels|Zeilenbeschriftungen|Étiquettes de lignes|Etiquetas de fila|行标签|行ラベル|행 레이블");
+
+  /**
+   * A sheet that is not empty, with its first rows.
+   *
+   * @param isCompanion whether the sheet is the code book or a pivot table of another sheet
+   */
+  private record Sheet(
+      String name, CellGrid grid, List<RawRow> rows, boolean isHidden, boolean isCompanion) {
     long wideRowCount() {
       return rows.stream().filter(row -> row.filledCellCount() > 1).count();
     }
@@ -38,14 +49,10 @@ final class SheetChooser {
 
     /** Returns whether the sheet is named like notes and has few numbers, or is mostly prose. */
     boolean isNotes() {
-      long rowsWithValues =
-          rows.stream()
-              .filter(
-                  row ->
-                      row.cells().stream()
-                          .skip(row.firstFilledColumn() + 1L)
-                          .anyMatch(cell -> cell != null && cell.kind() != Cell.Kind.TEXT))
-              .count();
+      if (isCompanion) {
+        return true;
+      }
+      long rowsWithValues = rows.stream().filter(Sheet::hasValues).count();
       if (NAME_OF_NOTES.matcher(name).matches()) {
         return rowsWithValues < 3 || rowsWithValues * 2 < rows.size();
       }
@@ -58,6 +65,79 @@ final class SheetChooser {
       return text.endsWith(":")
           ? row.filledCellCount() <= 2
           : row.filledCellCount() == 1 && text.split(" ", 4).length == 4;
+    }
+
+    Sheet among(List<Sheet> sheets) {
+      return new Sheet(
+          name,
+          grid,
+          rows,
+          isHidden,
+          sheets.stream()
+              .anyMatch(
+                  other ->
+                      !other.name.equals(name)
+                          && !other.isHidden
+                          && other.isTable()
+                          && !other.isNotes()
+                          && !other.isPivotTable()
+                          && (explains(other) || summarizes(other))));
+    }
+
+    /** Returns whether most rows name a column of the other sheet, and explain it in words. */
+    private boolean explains(Sheet other) {
+      Set<String> headings = Set.copyOf(other.firstWideRow());
+      List<List<String>> entries =
+          rows.stream()
+              .map(Sheet::textsOf)
+              .filter(texts -> headings.contains(texts.get(0)))
+              .toList();
+      long sentences =
+          entries.stream()
+              .filter(
+                  texts -> texts.stream().skip(1).anyMatch(text -> text.split(" ", 4).length == 4))
+              .count();
+      return entries.size() >= 3
+          && entries.size() * 2L > Math.max(wideRowCount(), Math.min(headings.size(), SAMPLE_ROWS))
+          && rows.stream().filter(Sheet::hasValues).count() * 2 < rows.size()
+          && (sentences * 2 > entries.size()
+              || HEADING_OF_CODE_BOOK.matcher(firstWideRow().get(0)).matches());
+    }
+
+    private boolean isPivotTable() {
+      return rows.stream()
+          .limit(6)
+          .anyMatch(row -> CORNER_OF_PIVOT_TABLE.matcher(textsOf(row).get(0)).matches());
+    }
+
+    /**
+     * Returns whether the sheet is a pivot table with a caption such as "Sum of" a column of the
+     * other.
+     */
+    private boolean summarizes(Sheet other) {
+      List<String> headings = other.firstWideRow();
+      return isPivotTable()
+          && rows.stream()
+              .limit(6)
+              .flatMap(row -> textsOf(row).stream().limit(3))
+              .anyMatch(
+                  text ->
+                      headings.stream()
+                          .anyMatch(
+                              heading ->
+                                  text.equals(heading)
+                                      || text.endsWith(" " + heading)
+                                      || text.endsWith(":" + heading)));
+    }
+
+    private static boolean hasValues(RawRow row) {
+      return row.cells().stream()
+          .skip(row.firstFilledColumn() + 1L)
+          .anyMatch(cell -> cell != null && cell.kind() != Cell.Kind.TEXT);
+    }
+
+    private static List<String> textsOf(RawRow row) {
+      return row.cells().stream().filter(Objects::nonNull).map(Cell::strippedText).toList();
     }
 
     boolean beginsLike(Sheet other) {
@@ -80,7 +160,7 @@ final class SheetChooser {
               .filter(other -> other.filledCellCount() > 1)
               .findFirst()
               .orElse(rows.get(0));
-      return row.cells().stream().filter(Objects::nonNull).map(Cell::strippedText).toList();
+      return textsOf(row);
     }
 
     int likelihood() {
@@ -116,12 +196,15 @@ final class SheetChooser {
       List<RawRow> rows = new ArrayList<>();
       grid.getValue().read(row -> rows.add(row) && rows.size() < SAMPLE_ROWS);
       if (!rows.isEmpty()) {
-        sheets.add(new Sheet(grid.getKey(), grid.getValue(), rows, hidden.contains(grid.getKey())));
+        sheets.add(
+            new Sheet(grid.getKey(), grid.getValue(), rows, hidden.contains(grid.getKey()), false));
       }
     }
     if (sheets.isEmpty()) {
       throw console.error("All sheets of the workbook are empty");
     }
+    List<Sheet> all = List.copyOf(sheets);
+    sheets.replaceAll(sheet -> sheet.among(all));
     List<Sheet> tables =
         sheets.stream()
             .filter(sheet -> !sheet.isHidden() && (options.guessesNothing || !sheet.isNotes()))

@@ -123,4 +123,9 @@ public final class XlsGrid implements CellGrid {
         cell.getCellStyle().getDataFormat(),
         id -> SheetCells.NumberStyle.of(id, cell.getCellStyle().getDataFormatString()));
   }
+
+  @Override
+  public boolean countsFrom1904() {
+    return countsFrom1904;
+  }
 }

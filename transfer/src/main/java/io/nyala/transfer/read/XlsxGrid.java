@@ -153,4 +153,9 @@ final class XlsxGrid implements CellGrid {
       default -> workbook.numberCell(Double.parseDouble(value), style);
     };
   }
+
+  @Override
+  public boolean countsFrom1904() {
+    return workbook.countsFrom1904();
+  }
 }

@@ -127,6 +127,10 @@ public final class XlsxWorkbook implements Closeable {
         });
   }
 
+  boolean countsFrom1904() {
+    return countsFrom1904;
+  }
+
   String sharedString(int index) {
     return sharedStrings.get(index);
   }

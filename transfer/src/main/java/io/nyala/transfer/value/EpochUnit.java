@@ -15,12 +15,15 @@ public enum EpochUnit {
   MICROS(6, "microseconds since 1970"),
   NANOS(9, "nanoseconds since 1970"),
   /** Days since 1899-12-30. Spreadsheets count in this way from March 1900 on. */
-  SPREADSHEET(0, "days of a spreadsheet");
+  SPREADSHEET(0, "days of a spreadsheet"),
+  /** Days since 1904-01-01, as some workbooks count them. */
+  SPREADSHEET1904(0, "days of a spreadsheet since 1904");
 
   private static final BigDecimal SECONDS_PER_DAY = BigDecimal.valueOf(86_400);
   private static final BigDecimal FIRST_SECOND = startOf(1, 1, 1);
   private static final BigDecimal END_SECOND = startOf(10_000, 1, 1);
   private static final BigDecimal SPREADSHEET_ORIGIN = startOf(1899, 12, 30);
+  private static final BigDecimal ORIGIN_1904 = startOf(1904, 1, 1);
   private static final BigDecimal FIRST_SPREADSHEET_SECOND = startOf(1900, 3, 1);
 
   /** A count of days needs this many decimals to tell milliseconds apart. */
@@ -50,11 +53,11 @@ public enum EpochUnit {
   /** Returns the time; null if it is not in the years 1 to 9999, or is finer than a nanosecond. */
   public @Nullable LocalDateTime toTime(BigDecimal number) {
     BigDecimal seconds =
-        this == SPREADSHEET
+        this == SPREADSHEET || this == SPREADSHEET1904
             ? number
                 .multiply(SECONDS_PER_DAY)
                 .setScale(number.scale() < DECIMALS_FOR_MILLIS ? 0 : 3, RoundingMode.HALF_UP)
-                .add(SPREADSHEET_ORIGIN)
+                .add(this == SPREADSHEET ? SPREADSHEET_ORIGIN : ORIGIN_1904)
             : number.movePointLeft(decimals);
     if (seconds.compareTo(this == SPREADSHEET ? FIRST_SPREADSHEET_SECOND : FIRST_SECOND) < 0
         || seconds.compareTo(END_SECOND) >= 0

@@ -239,4 +239,11 @@ class ArchiveImportTest {
     }
     assertRefused(bytes.toByteArray(), message);
   }
+
+  @Test
+  void refusesAHugeListOfMembers() throws IOException {
+    Object[] members = new Object[600];
+    Arrays.setAll(members, i -> i % 2 == 0 ? i + "x".repeat(60_000) : "");
+    assertRefused(zip(members), "too many files");
+  }
 }

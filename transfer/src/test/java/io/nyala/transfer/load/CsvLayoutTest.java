@@ -173,4 +173,46 @@ class CsvLayoutTest {
     assertThat(ImportResult.of(file(",a\n0,x\n1,y\n")).columns())
         .containsExactly("column_1 bigint", "a string");
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {40, 9000})
+  void readsStrayQuotesBetweenTabsAsText(int count) throws IOException {
+    String start =
+        "ham\tsee you at the station later\nspam\tcall now to claim your prize\n"
+                .repeat(count / 2)
+                .replaceFirst("later", "soon")
+            + "ham\t\"Hi\"\nham\t\"Go\" he said\nham\t\"So\n";
+    assertThat(ImportResult.of(file(start)).rows())
+        .hasSize(count + 3)
+        .startsWith("ham|see you at the station soon")
+        .endsWith("ham|\"Hi\"", "ham|\"Go\" he said", "ham|\"So");
+    assertRefused(start + "ham\t\"a \"\"b\"\"\"\n", "not valid CSV");
+  }
+
+  @Test
+  void skipsHeadersWithAByteOrderMark() throws IOException {
+    String header = "\ufeff\"name\",\"city\"\n";
+    assertThat(ImportResult.of(file(header + "Ann,York\n" + header + "Bob,Hull\n")).rows())
+        .containsExactly("Ann|York", "Bob|Hull");
+    assertThat(ImportResult.of(file(DATA + DATA + "\ufeffid,city,price,tax\n")).rows())
+        .hasSize(4)
+        .hasSameElementsAs(ROWS);
+  }
+
+  @Test
+  void acceptsEmptyFieldsBehindTheLastValue() throws IOException {
+    assertThat(ImportResult.of(file(HEADER + DATA + DATA.replace("\n", ",\n"))).rows())
+        .hasSize(4)
+        .hasSameElementsAs(ROWS);
+    assertRefused(HEADER + DATA + "3,Paris, Texas,\n4,Rome, Ohio,\n", "has 4 fields");
+    assertRefused("id,land,city,price\n" + DATA, "short too", "--ragged-rows");
+  }
+
+  @Test
+  void narrowsTheLinesWithALaterOption() throws IOException {
+    Path file = file(HEADER + DATA + "3,Rome,1.00\n");
+    assertThat(ImportResult.of(file, "--lines", "1-", "--lines", "1-3").rows()).isEqualTo(ROWS);
+    assertThatThrownBy(() -> ImportResult.of(file, "--lines", "1-2", "--lines", "4-"))
+        .hasMessageContaining("only one range");
+  }
 }

@@ -156,4 +156,34 @@ class JsonImportTest {
     assertThatThrownBy(() -> read("[{`id`:1,`data`:[" + "{`n`:1},".repeat(3000) + "]}]", ""))
         .hasMessageContaining("--json-key 'data' (3,000 rows)");
   }
+
+  @Test
+  void readsARecordAsOneRow() throws IOException {
+    String record = "{`id`:1,`b`:2,`c`:3,`d`:4,`e`:5,`f`:6,`g`:7,`h`:8,`i`:9,`j`:0,";
+    assertThat(read(record + "`makers`:[{`n`:1}]}", "").rows())
+        .containsExactly("1|2|3|4|5|6|7|8|9|0|[{\"n\":1}]");
+    assertThatThrownBy(() -> read(record + "`data`:[{`n`:1}]}", ""))
+        .hasMessageEndingWith("--json-key 'data'");
+    assertThatThrownBy(
+            () -> read(record + "`tags`:[{`n`:1}],`parts`:[" + "{`n`:1},".repeat(30) + "]}", ""))
+        .hasMessageEndingWith("--json-key .");
+  }
+
+  @Test
+  void readsTheRowsOfAnEnvelope() throws IOException {
+    String rows = "`bands`:[" + "{`n`:1},".repeat(20) + "]}";
+    ImportResult result = read("{`region`:`x`," + rows, "");
+    assertThat(result.rows()).hasSize(20).containsOnly("1");
+    assertThat(result.output()).contains("leaves out 'region'");
+    assertThat(read("{`title`:`x`,`data`:[{`n`:1}]}", "").rows()).containsExactly("1");
+    assertThatThrownBy(() -> read("{`orderId`:7," + rows, "")).hasMessageContaining("unclear");
+    assertThatThrownBy(() -> read("{`more`:[{`n`:2}]," + rows, "")).hasMessageContaining("unclear");
+  }
+
+  @Test
+  void readsAFewObjectsAtAGivenKeyAsOneRow() throws IOException {
+    ImportResult result = read("{`to`:{`home`:{`n`:1},`work`:{`n`:2}}}", "--json-key to");
+    assertThat(result.rows()).containsExactly("{\"n\":1}|{\"n\":2}");
+    assertThat(result.output()).contains("--json-rows members");
+  }
 }

@@ -168,4 +168,42 @@ class WorkbookImportTest {
           .hasMessageContaining("cell C2 was saved without its value");
     }
   }
+
+  @Test
+  void passesOverCodeBooksAndPivotTables() throws IOException {
+    try (Workbook workbook = new HSSFWorkbook()) {
+      Sheet book = workbook.createSheet("A");
+      addRow(book, 0, "Variable", "Meaning");
+      addRow(book, 1, "city", "place");
+      addRow(book, 2, "net", "without tax");
+      addRow(book, 3, "gross", "with tax");
+      Sheet pivot = workbook.createSheet("B");
+      addRow(pivot, 0, "Row Labels", "Sum of net");
+      addRow(pivot, 1, "Rome", 10);
+      Sheet data = workbook.createSheet("C");
+      addRow(data, 0, "city", "net", "gross");
+      addRow(data, 1, "Rome", 10, 12);
+      ImportResult result = ImportResult.of(save(workbook));
+      assertThat(result.rows()).containsExactly("Rome|10|12");
+      assertThat(result.output()).contains("and not 'A', 'B'");
+      addRow(book, 0, "Measure", "Owner");
+      assertThatThrownBy(() -> ImportResult.of(save(workbook)))
+          .hasMessageContaining("several sheets");
+    }
+  }
+
+  @Test
+  void countsUnformattedDaysAsTheWorkbookDoes() throws IOException {
+    try (XSSFWorkbook workbook = new XSSFWorkbook()) {
+      workbook.getCTWorkbook().getWorkbookPr().setDate1904(true);
+      Sheet sheet = workbook.createSheet();
+      addRow(sheet, 0, "name", "day");
+      addRow(sheet, 1, "Ann", 43860);
+      Path file = save(workbook);
+      assertThat(ImportResult.of(file, "--type", "day=date").rows())
+          .containsExactly("Ann|2024-01-31");
+      assertThat(ImportResult.of(file, "--type", "day=date", "--epoch", "day=spreadsheet").rows())
+          .containsExactly("Ann|2024-01-31");
+    }
+  }
 }
