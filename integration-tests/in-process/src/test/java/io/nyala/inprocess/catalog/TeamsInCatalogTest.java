@@ -27,7 +27,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Teams that work in their own databases neither fail nor slow down each other's statements. */
+/**
+ * Teams that work in their own databases neither fail nor slow down each other's statements.
+ *
+ * <p>Twenty sessions create, alter, query and drop objects while another lists the catalog. No
+ * statement may fail, show a foreign name, or call the metastore more often than in an empty
+ * catalog, apart from up to ten calls that depend on time. The log has the numbers of calls.
+ */
 final class TeamsInCatalogTest {
   private static final int SESSIONS = 20;
   private static final int FOREIGN_DATABASES = 50;

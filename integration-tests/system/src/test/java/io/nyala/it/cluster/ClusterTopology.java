@@ -12,6 +12,12 @@ import java.util.TreeMap;
 /**
  * The hosts of a cluster, their racks and their daemons.
  *
+ * <p>In the full cluster, three masters each run ZooKeeper, a JournalNode and a coordinator.
+ * Together they have two NameNodes, two metastores, two KDCs of MIT Kerberos and a policy admin.
+ * The workers run DataNodes and executors. A gateway that never fails has the users, HAProxy, and
+ * PostgreSQL for the metastores. Each daemon is a process, and each host has its own address,
+ * principals and tmpfs.
+ *
  * @param rackOfHost the rack of each host, without {@link #GATEWAY}
  * @param expendableHosts the hosts of which the cluster can lose any one
  */

@@ -22,6 +22,9 @@ import org.apache.hadoop.conf.Configuration;
  * Writes a configuration directory for each daemon. The directory is a copy of the sandbox's
  * directory for that kind of daemon, with the principals and the disk of the daemon's host, and
  * with the addresses of all servers of a service.
+ *
+ * <p>Executors have no file cache, so that every query needs HDFS. Idle sessions end after two
+ * minutes; all other timeouts of Nyala have their defaults.
  */
 final class DaemonConfigurations {
   /**

@@ -30,6 +30,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Several sessions of Nyala and one of another engine change a {@link SharedTable} at the same
  * time, while Nyala's processes are killed. The seed fixes the statements of each writer and the
  * order of the kills, but not their timing.
+ *
+ * <p>After each statement, the table must have a whole and recent state of each writer's rows, and
+ * two shared counters must have lost no update. A statement whose connection broke has changed all
+ * its rows or none, and any other failed statement of Nyala none. No lock, open transaction or
+ * running compaction may be left.
  */
 @ExtendWith(TestSandbox.class)
 @EnabledIfSystemProperty(named = "nyala.peers", matches = ".*(hive|spark).*")

@@ -16,6 +16,10 @@ import java.util.stream.Collectors;
 /**
  * Writes every configuration file of a sandbox, Nyala's local test cluster. The files are generated
  * from the sandbox's paths, its ports and the user's settings, and are overwritten at each start.
+ *
+ * <p>Two coordinators differ only in their ports and work directories. The policy admin uses {@code
+ * HTTP/localhost} for SPNEGO, and {@code nyala/localhost} for its audit in HDFS. Keys of the
+ * metastore keep Hive's names, and are in {@code hive-site.xml}.
  */
 final class SandboxConfiguration {
   static final int DATA_NODE_COUNT = 4;

@@ -18,6 +18,9 @@ import org.h2.tools.Server;
 /**
  * Main class of the process {@code database}, which serves the sample H2 database {@code shop} in
  * the sandbox, Nyala's local test cluster.
+ *
+ * <p>The sandbox starts it on request, from {@code lib/database}, and gives H2's jar from there to
+ * its coordinators and executors as their driver. It has no Kerberos principal.
  */
 public final class DatabaseMain {
   private static final String DATABASE_NAME = "shop";

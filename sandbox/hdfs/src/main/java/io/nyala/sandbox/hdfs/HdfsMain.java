@@ -20,6 +20,11 @@ import org.slf4j.LoggerFactory;
  * the process is stopped. The process that runs the KDC (the Kerberos server) also creates the
  * initial HDFS directories and ZooKeeper nodes. That process reports that it is ready only after
  * these directories and nodes exist.
+ *
+ * <p>By default one process contains the KDC, ZooKeeper, the JournalNodes, the NameNodes, their
+ * failover controllers and the DataNodes. Its class path is {@code lib/hdfs}, and it logs in as
+ * {@code hdfs/localhost}. It reports the endpoints {@code control}, {@code kdc} and {@code
+ * zookeeper}.
  */
 public final class HdfsMain {
   private static final Logger LOG = LoggerFactory.getLogger(HdfsMain.class);

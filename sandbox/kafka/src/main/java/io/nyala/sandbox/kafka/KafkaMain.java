@@ -7,7 +7,12 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Main class of the process {@code kafka}, which runs one broker. */
+/**
+ * Main class of the process {@code kafka}, which runs one broker.
+ *
+ * <p>The sandbox starts it on request, from {@code lib/kafka}. It logs in as {@code
+ * kafka/localhost}, so it needs the KDC.
+ */
 public final class KafkaMain {
   private static final Logger LOG = LoggerFactory.getLogger(KafkaMain.class);
 

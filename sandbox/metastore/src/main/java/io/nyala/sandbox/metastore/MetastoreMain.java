@@ -28,6 +28,10 @@ import org.slf4j.LoggerFactory;
  * {@code metastore-site.xml} from the class path. Settings that all sandboxes share (for Derby, the
  * notification log and small thread pools) are set in this class. A database other than Derby must
  * already have Hive's schema, and its driver must be on the class path.
+ *
+ * <p>The process logs in as {@code hive/localhost}, so it needs the KDC. Its class path is {@code
+ * lib/metastore} and then {@code lib/udf}, because transactional tables need {@code hive-exec}. It
+ * reports the endpoint {@code thrift}. Coordinators run the compaction worker.
  */
 public final class MetastoreMain {
   private static final Logger LOG = LoggerFactory.getLogger(MetastoreMain.class);
