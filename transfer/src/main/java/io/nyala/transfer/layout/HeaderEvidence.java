@@ -250,7 +250,13 @@ final class HeaderEvidence {
                             && value.length() != text.length());
     boolean isNoCategory = values.stream().distinct().count() * 5 <= values.size();
     boolean isDistinct = !isCode || values.stream().noneMatch(value -> formOf(value).contains("9"));
+    boolean hasOtherCase =
+        !isCode
+            && form.startsWith("a")
+            && values.size() > 2
+            && values.stream().allMatch(value -> formOf(value).startsWith("A"));
     if ((hasOtherForm && isDistinct && differsBeyondWordCount(form, values))
+        || hasOtherCase
         || hasOtherLength
         || isNoCategory) {
       return 1;

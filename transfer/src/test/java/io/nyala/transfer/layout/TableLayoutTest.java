@@ -79,6 +79,7 @@ class TableLayoutTest {
       grade,n / Good,12 / Poor,40 / Average,3 => grade n 3
       item,n,,unit,rate / a,4,,kg,1.5 / b,9,,g,2.5 => item n unit rate 2
       name,n / a,3.0 / b,-15.5 / c,19.1 / d,-3.2 / e,3.4000000000000004 / f,7 => name n 6
+      latin,greek / A,C / A+,B / B,B+ => latin greek 3
       alpha,beta / Ann,York / Bob,Hull => alpha beta 2
       name,n / a,1 / b,2 / c,3 => name n 3
       name,n / a,10 / b,20 / c,30 => name n 3
