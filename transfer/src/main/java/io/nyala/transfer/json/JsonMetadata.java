@@ -48,7 +48,7 @@ final class JsonMetadata {
    */
   private static final Pattern OWNERS =
       Pattern.compile(
-          ".+(Id|ID|No|Number)|(?i:.+[_ -](id|no|number)|(order|invoice|customer|account|patient|user).*)");
+          ".+(Id|ID|No|Number)|(?i:_?(id|uuid|guid)|.+[_ -](id|uuid|guid|no|number)|(order|invoice|customer|account|patient|user).*)");
 
   private JsonMetadata() {}
 

@@ -70,10 +70,13 @@ final class JsonTableFinder {
       return WHOLE;
     }
     if (root.kind() == Kind.ARRAY || isJsonLines) {
-      collectTables(
-          root.isArrayOf(Kind.OBJECT) ? root.children().get(0) : root, RowPath.ROOT, tables);
+      JsonOutline row = root.isArrayOf(Kind.OBJECT) ? root.children().get(0) : root;
+      collectTables(row, RowPath.ROOT, tables);
       tables.removeIf(table -> table.rowCount() < MIN_INNER_ROWS || !holdsObjects(table));
-      return tables.isEmpty() || options.guessesNothing ? WHOLE : ask(tables, WHOLE);
+      if (tables.isEmpty() || options.guessesNothing || hasTargetColumns(row)) {
+        return WHOLE;
+      }
+      return root.kind() == Kind.ARRAY ? ask(tables, WHOLE) : wholeWithNote(tables);
     }
     Table obvious = obviousTable();
     if (obvious != null && !options.guessesNothing) {
@@ -89,16 +92,26 @@ final class JsonTableFinder {
       return WHOLE;
     }
     if (!options.guessesNothing && isRecord(tables, ownScalarCount() / 2)) {
-      console.note(
-          "The document is one row, and its arrays are JSON text. For the rows of an array, use an option such as "
-              + option(tables.get(0), false));
-      return WHOLE;
+      return wholeWithNote(tables);
     }
     if (!options.guessesNothing && tables.size() == 1 && isInEnvelope(tables.get(0))) {
       noteChoice(tables.get(0));
       return tables.get(0);
     }
     return ask(tables, WHOLE);
+  }
+
+  private Table wholeWithNote(List<Table> tables) {
+    console.note(
+        "The document is one row, and its arrays are JSON text. For the rows of an array, use an option such as "
+            + option(tables.get(0), false));
+    return WHOLE;
+  }
+
+  /** Returns whether each key of the object is a column of the existing table. */
+  private boolean hasTargetColumns(JsonOutline object) {
+    return object.keys().stream()
+        .allMatch(key -> options.layout.targetColumns.stream().anyMatch(key::equalsIgnoreCase));
   }
 
   private long ownScalarCount() {
@@ -160,16 +173,25 @@ final class JsonTableFinder {
     Table plain = new Table(path, JsonLayout.ELEMENTS, 1, true);
     boolean isSingleObject =
         isAlone && !path.steps().isEmpty() && value != null && value.kind() == Kind.OBJECT;
-    if (!isSingleObject || path.crossesArray(root)) {
+    if (!isSingleObject || path.crossesArray(root) || hasTargetColumns(value)) {
       return plain;
     }
     List<Table> tables = tablesAt(value, path);
+    // The key of a table that is found without any option gives the same rows.
+    boolean isEvident =
+        !tables.isEmpty()
+            && tables.get(0).isCertain()
+            && (areNumbers(value.keys()) || tables.get(0).equals(obviousTable()));
+    if (isEvident && !options.guessesNothing) {
+      console.note("The file is read as with " + option(tables.get(0), true));
+      return tables.get(0);
+    }
     // A few objects, such as two addresses, may well be the columns of one row.
     boolean hasFewObjects =
         path.steps().size() == 1
             && value.size() < MIN_LIST_SIZE
             && value.children().stream().allMatch(member -> member.kind() == Kind.OBJECT);
-    if (!tables.isEmpty() && !hasFewObjects) {
+    if (isEvident || (!tables.isEmpty() && !hasFewObjects)) {
       return ask(tables, plain);
     }
     collectTables(value, path, tables);

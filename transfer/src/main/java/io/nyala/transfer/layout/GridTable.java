@@ -15,11 +15,9 @@ import io.nyala.transfer.value.Cell;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -420,7 +418,6 @@ public final class GridTable implements CellTable {
     private int maxWidth;
     private int minCount;
     private final ColumnShapes shapes = new ColumnShapes(body());
-    private final Set<Integer> paddedCounts = findPaddedCounts();
 
     void check(RawRow row) {
       int count = row.cells().size();
@@ -442,8 +439,7 @@ public final class GridTable implements CellTable {
                     ? ". If the first column has no heading, add --row-names"
                     : ""));
       }
-      if (!options.allowsRaggedRows
-          && (count < minCount || (count != first.cells().size() && !isOnlyPadded(row)))) {
+      if (!options.allowsRaggedRows && (count < minCount || count != first.cells().size())) {
         if (count < minCount
             && shapes.rows.size() > 1
             && shapes.rows.stream().allMatch(other -> other.raw.cells().size() < minCount)) {
@@ -460,32 +456,6 @@ public final class GridTable implements CellTable {
                 + ". To accept rows that omit their last fields or have extra empty fields, add"
                 + " --ragged-rows");
       }
-    }
-
-    /**
-     * Returns the numbers of fields that recur among the first rows, if all these rows end with a
-     * number or a date in the last named column. A separator inside a value would push it further.
-     */
-    private Set<Integer> findPaddedCounts() {
-      int width = header.stream().mapToInt(names -> names.raw.usedWidth()).max().orElse(0);
-      if (width == 0
-          || !shapes.kind(width - 1).isValue()
-          || shapes.rows.stream().anyMatch(row -> row.raw.usedWidth() != width)) {
-        return Set.of();
-      }
-      List<Integer> counts = shapes.rows.stream().map(row -> row.raw.cells().size()).toList();
-      return counts.stream()
-          .filter(count -> count == width || Collections.frequency(counts, count) > 1)
-          .collect(Collectors.toSet());
-    }
-
-    /** Returns whether a row differs from the first only by empty fields after its last value. */
-    private boolean isOnlyPadded(RawRow row) {
-      return paddedCounts.size() > 1
-          && paddedCounts.contains(row.cells().size())
-          && row.usedWidth() == minCount
-          && paddedCounts.contains(Objects.requireNonNull(first).cells().size())
-          && shapes.misfits(new RowShape(row)).findAny().isEmpty();
     }
   }
 

@@ -250,12 +250,17 @@ final class HeaderEvidence {
                             && value.length() != text.length());
     boolean isNoCategory = values.stream().distinct().count() * 5 <= values.size();
     boolean isDistinct = !isCode || values.stream().noneMatch(value -> formOf(value).contains("9"));
+    boolean lacksCapital = !isCode && form.startsWith("a");
+    long capitals = values.stream().filter(value -> formOf(value).startsWith("A")).count();
     boolean hasOtherCase =
-        !isCode
-            && form.startsWith("a")
-            && values.size() > 2
-            && values.stream().allMatch(value -> formOf(value).startsWith("A"));
-    if ((hasOtherForm && isDistinct && differsBeyondWordCount(form, values))
+        lacksCapital && values.size() > 2 && capitals == values.size() && isLowerCaseRow();
+    // Some names, such as eBay and adidas, are written without the capital of the others.
+    boolean mayBeName =
+        lacksCapital
+            && capitals * 2 > values.size()
+            && !isLowerCaseRow()
+            && (row.filled > 1 || form.startsWith("aA"));
+    if ((hasOtherForm && isDistinct && !mayBeName && differsBeyondWordCount(form, values))
         || hasOtherCase
         || hasOtherLength
         || isNoCategory) {
@@ -267,6 +272,12 @@ final class HeaderEvidence {
             ? values.stream().filter(LayoutWords::isSentence).count() * 2 > values.size()
             : text.contains(" ") && share(values, HeaderEvidence::formOf, form) > 0.75;
     return isLikeValues ? -1 : 0;
+  }
+
+  /** Returns whether the row has several cells, all of which begin in lower case. */
+  private boolean isLowerCaseRow() {
+    return row.filled > 1
+        && row.columns().filter(row::has).allMatch(c -> formOf(row.text(c)).startsWith("a"));
   }
 
   /** Returns false for a row such as "New York" above "Rome" and "Oslo". */

@@ -175,7 +175,7 @@ public final class LayoutWords {
         || (text.length() < MAX_LABEL_LENGTH && WEAK_LABEL_OF_SUM.matcher(text).matches());
   }
 
-  static boolean mentionsAverage(String text) {
+  public static boolean mentionsAverage(String text) {
     return wordsOfLabel(text).stream().anyMatch(AVERAGES::contains);
   }
 

@@ -118,7 +118,8 @@ final class ExportRecognizer {
     }
     boolean skips = given.extraRows == ReadOptions.ExtraRows.SKIP;
     if (skips || (given.extraRows == null && !given.guessesNothing)) {
-      ExportedCsv.Totals totals = csv.findTotals(LayoutWords::mentionsTotal);
+      ExportedCsv.Totals totals =
+          csv.findTotals(LayoutWords::mentionsTotal, LayoutWords::mentionsAverage);
       List<Long> open = totals.lines().stream().filter(line -> isUndecided(line, given)).toList();
       if (!open.isEmpty() && !skips) {
         skips = asksToSkip(totals, open, file.fileConsole());

@@ -99,11 +99,50 @@ public final class ImportFiles implements Closeable {
           files.add(new SchemalessFile(openJson(file, format, options), options, console));
       case XLSX -> addSheets(openWorkbook(file).chooseSheets(options), options, console);
       case XLS -> addSheets(XlsGrid.open(file, options), options, console);
-      default ->
-          files.add(
-              new FileWithSchema(
-                  new ColumnarFile(file.uncompressedFile(), format, console), options, console));
+      default -> addColumnar(file, format, options, console);
     }
+  }
+
+  private void addColumnar(
+      InputFile file, TransferFormat format, ReadOptions options, ConsolePrompter console)
+      throws IOException {
+    String kind = "Parquet, ORC and Avro files";
+    checkLayoutOptions(options, kind, console);
+    if (!options.skippedLines.isEmpty()) {
+      noteIgnored("--skip-line", kind, console);
+    }
+    if (options.allowsRaggedRows) {
+      noteIgnored("--ragged-rows", kind, console);
+    }
+    files.add(
+        new FileWithSchema(
+            new ColumnarFile(file.uncompressedFile(), format, console), options, console));
+  }
+
+  /**
+   * Refuses the options that locate a table, for a file that names its columns itself. The options
+   * that scripts may give for all their files only get a note.
+   */
+  private static void checkLayoutOptions(
+      ReadOptions options, String kind, ConsolePrompter console) {
+    Optional<String> given = options.layout.findGivenOption();
+    if (given.isPresent()) {
+      throw console.error(
+          given.get()
+              + " does not apply to "
+              + kind
+              + ". Leave it out, or import this file separately. To leave out a column, use --skip-column");
+    }
+    if (options.headerLine != null) {
+      noteIgnored("--header-line", kind, console);
+    }
+    if (options.extraRows == ReadOptions.ExtraRows.SKIP) {
+      noteIgnored("--extra-rows", kind, console);
+    }
+  }
+
+  private static void noteIgnored(String option, String kind, ConsolePrompter console) {
+    console.note(option + " does not apply to " + kind + ", and is ignored");
   }
 
   private void addCsv(
@@ -140,7 +179,11 @@ public final class ImportFiles implements Closeable {
   private static CellTable openJson(InputFile file, TransferFormat format, ReadOptions options)
       throws IOException {
     JsonRows rows = new JsonRows(file, format, options);
-    return rows.lacksHeadings() ? new GridTable(rows.asGrid(), options, file.fileConsole()) : rows;
+    if (rows.lacksHeadings()) {
+      return new GridTable(rows.asGrid(), options, file.fileConsole());
+    }
+    checkLayoutOptions(options, "JSON without a header row", file.fileConsole());
+    return rows;
   }
 
   private XlsxWorkbook openWorkbook(InputFile file) throws IOException {

@@ -7,7 +7,9 @@ import io.nyala.transfer.value.FormulaGuard;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +20,6 @@ import java.util.function.Predicate;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A CSV file that has the form of an export in every line: one header, all text in quotes, and
@@ -36,13 +37,16 @@ public final class ExportedCsv {
 
   private static final double EXACT = 1e-6;
 
+  /** A total may be followed by other summaries and by notes. */
+  private static final int LAST_ROWS = 6;
+
   private final InputFile file;
   private final Charset encoding;
   private final char separator;
   private final List<String> headings = new ArrayList<>();
   private final List<ExportedColumn> columns = new ArrayList<>();
   private List<String> firstTexts = List.of();
-  private @Nullable CsvRow lastRow;
+  private final Deque<CsvRow> lastRows = new ArrayDeque<>();
   private boolean hasBareWordsAsHeading;
   private boolean hasBareHeading;
   private boolean hasBareValue;
@@ -100,10 +104,12 @@ public final class ExportedCsv {
         if (!addRow(row) || (hasBareWordsAsHeading && hasBareValue)) {
           return false;
         }
-        if (lastRow == null) {
+        if (lastRows.isEmpty()) {
           firstTexts = row.texts();
+        } else if (lastRows.size() == LAST_ROWS) {
+          lastRows.removeFirst();
         }
-        lastRow = row;
+        lastRows.addLast(row);
       }
       return true;
     } catch (CsvTokenizer.SyntaxException e) {
@@ -176,7 +182,7 @@ public final class ExportedCsv {
     return hasRowOfNulls
         || (hasNull && hasEmptyText)
         || (hasNeedlessQuotes
-            && (hasBareHeading || hasBareValue || lastRow == null)
+            && (hasBareHeading || hasBareValue || lastRows.isEmpty())
             && IntStream.range(0, headings.size()).noneMatch(this::mayBeValue));
   }
 
@@ -196,38 +202,52 @@ public final class ExportedCsv {
    * The rows that hold the sums of other rows.
    *
    * @param example the fields of the row in the first of the lines
-   * @param isComplete whether all rows with the label of a total are among them
+   * @param isComplete whether all rows with the label of a total are among them, and no other rows
+   *     follow a total at the end
    */
   public record Totals(SortedSet<Long> lines, List<String> example, boolean isComplete) {}
 
   /**
-   * Finds the totals and subtotals of a file whose first or last row is a total. Reads the file
-   * again if one of these rows has a label, or if the last row has no text.
+   * Finds the totals, subtotals and averages of a file that has one in its first row or among its
+   * last rows. Reads the file again if one of these rows has a label, or if the last row has no
+   * text.
    */
-  public Totals findTotals(Predicate<String> isLabel) throws IOException {
+  public Totals findTotals(Predicate<String> isLabel, Predicate<String> isAverage)
+      throws IOException {
     boolean beginsWithLabel = firstTexts.stream().anyMatch(isLabel);
-    if (lastRow == null
-        || !(beginsWithLabel || lacksText(lastRow) || lastRow.texts().stream().anyMatch(isLabel))) {
+    if (lastRows.isEmpty()
+        || !(beginsWithLabel
+            || lacksText(lastRows.getLast())
+            || lastRows.stream().anyMatch(row -> hasLabel(row, isLabel.or(isAverage))))) {
       return new Totals(new TreeSet<>(), List.of(), true);
     }
     SortedSet<Long> lines = new TreeSet<>();
     List<String> example = List.of();
+    long lastLine = lastRows.getLast().line();
+    boolean endsWithTotal = false;
     long labelCount = 0;
     long firstLine = 0;
     Sums[] sums = Stream.generate(Sums::new).limit(columns.size()).toArray(Sums[]::new);
+    double[] values = new double[sums.length];
     try (InputStream in = Utf8Stream.open(file, encoding)) {
       CsvTokenizer rows = tokenize(in);
       rows.next();
       for (CsvRow row = rows.next(); row != null; row = rows.next()) {
         boolean hasLabel = hasLabel(row, isLabel);
-        boolean isBareLastRow = row.line() == lastRow.line() && lacksText(row);
+        boolean isNearEnd = row.line() >= lastRows.getFirst().line();
+        boolean isBare = isNearEnd && lacksText(row);
+        boolean mayBeAverage = isNearEnd && hasLabel(row, isAverage);
         boolean isTotal = false;
         for (int i = 0; i < sums.length; i++) {
-          double value = numberOf(row, i);
+          values[i] = numberOf(row, i);
           isTotal |=
-              hasLabel ? sums[i].hasSum(value) : isBareLastRow && sums[i].hasUnlabelledSum(value);
-          sums[i].add(value, hasLabel, firstLine == 0);
+              hasLabel ? sums[i].hasSum(values[i]) : isBare && sums[i].hasUnlabelledSum(values[i]);
+          isTotal |= mayBeAverage && sums[i].hasAverage(values[i]);
         }
+        for (int i = 0; i < sums.length; i++) {
+          sums[i].add(values[i], hasLabel || isTotal, firstLine == 0);
+        }
+        endsWithTotal |= isTotal && isNearEnd && (!isBare || row.line() == lastLine);
         firstLine = firstLine == 0 ? row.line() : firstLine;
         labelCount += hasLabel || isTotal ? 1 : 0;
         if (isTotal) {
@@ -241,10 +261,11 @@ public final class ExportedCsv {
     if (beginsWithLabel && Stream.of(sums).anyMatch(Sums::beginsWithSum)) {
       lines.add(firstLine);
       example = firstTexts;
-    } else if (!lines.contains(lastRow.line())) {
+    } else if (!endsWithTotal) {
       lines.clear();
     }
-    return new Totals(lines, example, lines.size() == labelCount);
+    return new Totals(
+        lines, example, lines.size() == labelCount && (!endsWithTotal || lines.contains(lastLine)));
   }
 
   private static boolean hasLabel(CsvRow row, Predicate<String> isLabel) {
@@ -266,12 +287,14 @@ public final class ExportedCsv {
     private double all;
     private double unlabelled;
     private double sinceLabel;
+    private long unlabelledCount;
 
     void add(double value, boolean hasLabel, boolean isFirst) {
       first = isFirst ? value : first;
       largestAfterFirst = isFirst ? 0 : Math.max(largestAfterFirst, Math.abs(value));
       all += value;
       unlabelled += hasLabel ? 0 : value;
+      unlabelledCount += hasLabel ? 0 : 1;
       sinceLabel = hasLabel ? 0 : sinceLabel + value;
     }
 
@@ -280,6 +303,10 @@ public final class ExportedCsv {
           exceeds(value, largestAfterFirst) && exceeds(value, first) ? ROUNDING : EXACT;
       return DoubleStream.of(all, unlabelled, sinceLabel)
           .anyMatch(sum -> isNear(sum, value, tolerance));
+    }
+
+    boolean hasAverage(double value) {
+      return unlabelledCount > 1 && isNear(unlabelled / unlabelledCount, value, ROUNDING);
     }
 
     boolean hasUnlabelledSum(double value) {

@@ -4,6 +4,7 @@ import io.nyala.cli.client.CommandException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -76,6 +77,30 @@ public final class LayoutOptions {
       lines = next;
     }
     return lines;
+  }
+
+  /** Returns the name of one of these options that the user has given. */
+  public Optional<String> findGivenOption() {
+    List<String> given = new ArrayList<>();
+    if (!lineRanges.isEmpty()) {
+      given.add("--lines");
+    }
+    if (columns != null) {
+      given.add("--columns");
+    }
+    if (headerRows != null) {
+      given.add("--header-rows");
+    }
+    if (!keptLines.isEmpty()) {
+      given.add("--keep-line");
+    }
+    if (hasRowNames) {
+      given.add("--row-names");
+    }
+    if (fillsMergedCells) {
+      given.add("--fill-merged-cells");
+    }
+    return given.stream().findFirst();
   }
 
   /** Reads the value of {@code --lines} or {@code --columns}. */

@@ -60,6 +60,14 @@ final class SheetChooser {
           && rows.size() < SAMPLE_ROWS;
     }
 
+    /** Returns whether a sheet that counts as notes has the form of a table. */
+    boolean mayBeTable() {
+      return isCompanion
+          || (wideRowCount() > 2
+              && wideRowCount() * 4 > rows.size() * 3L
+              && rows.stream().filter(Sheet::isProse).count() * 2 < rows.size());
+    }
+
     private static boolean isProse(RawRow row) {
       String text = row.cell(row.firstFilledColumn()).strippedText();
       return text.endsWith(":")
@@ -84,7 +92,10 @@ final class SheetChooser {
                           && (explains(other) || summarizes(other))));
     }
 
-    /** Returns whether most rows name a column of the other sheet, and explain it in words. */
+    /**
+     * Returns whether the sheet is headed like a code book, and most rows name a column of the
+     * other.
+     */
     private boolean explains(Sheet other) {
       Set<String> headings = Set.copyOf(other.firstWideRow());
       List<List<String>> entries =
@@ -92,16 +103,10 @@ final class SheetChooser {
               .map(Sheet::textsOf)
               .filter(texts -> headings.contains(texts.get(0)))
               .toList();
-      long sentences =
-          entries.stream()
-              .filter(
-                  texts -> texts.stream().skip(1).anyMatch(text -> text.split(" ", 4).length == 4))
-              .count();
       return entries.size() >= 3
           && entries.size() * 2L > Math.max(wideRowCount(), Math.min(headings.size(), SAMPLE_ROWS))
           && rows.stream().filter(Sheet::hasValues).count() * 2 < rows.size()
-          && (sentences * 2 > entries.size()
-              || HEADING_OF_CODE_BOOK.matcher(firstWideRow().get(0)).matches());
+          && HEADING_OF_CODE_BOOK.matcher(firstWideRow().get(0)).matches();
     }
 
     private boolean isPivotTable() {
@@ -205,11 +210,22 @@ final class SheetChooser {
     }
     List<Sheet> all = List.copyOf(sheets);
     sheets.replaceAll(sheet -> sheet.among(all));
+    List<Sheet> visible = sheets.stream().filter(sheet -> !sheet.isHidden()).toList();
     List<Sheet> tables =
-        sheets.stream()
-            .filter(sheet -> !sheet.isHidden() && (options.guessesNothing || !sheet.isNotes()))
+        visible.stream().filter(sheet -> options.guessesNothing || isData(sheet, visible)).toList();
+    List<String> doubtful =
+        visible.stream()
+            .filter(sheet -> !tables.contains(sheet) && sheet.mayBeTable())
+            .map(Sheet::name)
             .toList();
     if (options.readsAllSheets && !tables.isEmpty()) {
+      if (!doubtful.isEmpty()) {
+        throw console.error(
+            "These sheets may hold data or only describe it: "
+                + formatNames(doubtful)
+                + ". Replace --all-sheets with a --sheet for each sheet to import. The other tables are "
+                + sheetOptions(tables));
+      }
       sheets.stream()
           .filter(sheet -> !tables.contains(sheet))
           .forEach(
@@ -232,7 +248,8 @@ final class SheetChooser {
         || best.isHidden()
         || !best.isTable()
         || best.likelihood() == sheets.get(1).likelihood()) {
-      return ask(sheets, tables, console);
+      return ask(
+          sheets, tables, doubtful.isEmpty() ? "--all-sheets" : sheetOptions(tables), console);
     }
     console.note(
         "The sheet "
@@ -243,15 +260,29 @@ final class SheetChooser {
     return gridsOf(List.of(best));
   }
 
+  /** A sheet with the headings of a table is one too, whatever its name. */
+  private static boolean isData(Sheet sheet, List<Sheet> sheets) {
+    return !sheet.isNotes()
+        || (sheet.wideRowCount() > 1
+            && sheets.stream()
+                .anyMatch(other -> !other.isNotes() && sheet.sharesHeadingsWith(other)));
+  }
+
+  private static String sheetOptions(List<Sheet> sheets) {
+    return sheets.stream()
+        .map(sheet -> "--sheet " + Printable.shellWord(sheet.name()))
+        .collect(Collectors.joining(" "));
+  }
+
   private static Map<String, CellGrid> ask(
-      List<Sheet> sheets, List<Sheet> tables, ConsolePrompter console) {
+      List<Sheet> sheets, List<Sheet> tables, String optionForTables, ConsolePrompter console) {
     List<Choice<Map<String, CellGrid>>> choices = new ArrayList<>();
     for (Sheet sheet : sheets) {
       boolean isLikeFirst = !choices.isEmpty() && sheet.beginsLike(sheets.get(0));
       choices.add(
           new Choice<>(
               isLikeFirst ? "begins alike" : "begins with " + sheet.rows().get(0).describe(),
-              "--sheet " + Printable.shellWord(sheet.name()),
+              sheetOptions(List.of(sheet)),
               gridsOf(List.of(sheet))));
     }
     if (tables.size() > 1
@@ -260,7 +291,7 @@ final class SheetChooser {
           1,
           new Choice<>(
               "the rows of " + tables.size() + " sheets in one table",
-              "--all-sheets",
+              optionForTables,
               gridsOf(tables)));
     }
     return console.ask("The workbook has several sheets", choices);

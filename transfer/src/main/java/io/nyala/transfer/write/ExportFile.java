@@ -140,7 +140,7 @@ public record ExportFile(Path path, TransferFormat format, boolean overwrites, C
       case CSV, TSV -> new CsvRowWriter(openStream(file), columns, csvStyle);
       case JSON, JSONL ->
           new JsonRowWriter(openStream(file), columns, format == TransferFormat.JSON);
-      case XLSX, XLS -> new SheetRowWriter(file, format, columns);
+      case XLSX, XLS -> new SheetRowWriter(file, format, columns, ScratchDirectory.create());
       case PARQUET, AVRO, ORC -> ColumnarExport.create(file, format, columns, console);
     };
   }

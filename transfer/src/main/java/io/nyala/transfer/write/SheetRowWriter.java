@@ -6,6 +6,7 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.type.TypeKind;
+import io.nyala.transfer.ScratchDirectory;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.exported.WorkbookMark;
 import io.nyala.transfer.value.FormulaGuard;
@@ -32,8 +33,8 @@ import org.apache.poi.ss.usermodel.FormulaError;
 import org.apache.poi.ss.usermodel.Row;
 import org.apache.poi.ss.usermodel.Sheet;
 import org.apache.poi.ss.usermodel.Workbook;
-import org.apache.poi.util.DefaultTempFileCreationStrategy;
 import org.apache.poi.util.TempFile;
+import org.apache.poi.util.TempFileCreationStrategy;
 import org.apache.poi.xssf.streaming.SXSSFWorkbook;
 import org.jspecify.annotations.Nullable;
 
@@ -59,14 +60,9 @@ final class SheetRowWriter implements RowWriter {
   private static final Pattern NEEDS_ESCAPE =
       Pattern.compile("[\\x00-\\x08\\x0B-\\x1F\\uFFFE\\uFFFF]|_(?=x\\p{XDigit}{4})");
 
-  static {
-    // POI's default directory has the same name for all users, and only its creator can write it.
-    TempFile.setTempFileCreationStrategy(
-        new DefaultTempFileCreationStrategy(new File(System.getProperty("java.io.tmpdir"))));
-  }
-
   private final Path file;
   private final List<Column> columns;
+  private final ScratchDirectory scratch;
   private final Workbook workbook;
   private final SpreadsheetVersion limits;
   private final Sheet sheet;
@@ -75,12 +71,28 @@ final class SheetRowWriter implements RowWriter {
   private final CellStyle formulaGuardStyle;
   private int rowCount;
 
-  SheetRowWriter(Path file, TransferFormat format, List<Column> columns) {
+  /** POI's own temporary files, which hold the rows, would remain after an interruption. */
+  private record ScratchFiles(ScratchDirectory scratch) implements TempFileCreationStrategy {
+    @Override
+    public File createTempFile(String prefix, String suffix) throws IOException {
+      return Files.createFile(scratch.newPath()).toFile();
+    }
+
+    @Override
+    public File createTempDirectory(String prefix) throws IOException {
+      return Files.createDirectory(scratch.newPath()).toFile();
+    }
+  }
+
+  /** Keeps the rows in the scratch directory, and closes it in the end. */
+  SheetRowWriter(Path file, TransferFormat format, List<Column> columns, ScratchDirectory scratch) {
     this.file = file;
     this.columns = columns;
+    this.scratch = scratch;
     this.workbook = format == TransferFormat.XLS ? new HSSFWorkbook() : new SXSSFWorkbook();
     this.limits = workbook.getSpreadsheetVersion();
-    this.sheet = workbook.createSheet("data");
+    this.sheet =
+        TempFile.withStrategy(new ScratchFiles(scratch), () -> workbook.createSheet("data"));
     this.dateStyle = createStyle("yyyy-mm-dd");
     this.timestampStyle = createStyle("yyyy-mm-dd hh:mm:ss");
     // Excel's quote prefix marks a cell as text. Without it, editing the cell would turn text such
@@ -192,13 +204,18 @@ final class SheetRowWriter implements RowWriter {
     } else {
       WorkbookMark.write((SXSSFWorkbook) workbook, columns);
     }
+    TempFile.setThreadLocalTempFileCreationStrategy(new ScratchFiles(scratch));
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
       workbook.write(out);
+    } finally {
+      TempFile.setThreadLocalTempFileCreationStrategy(null);
     }
   }
 
   @Override
   public void close() throws IOException {
-    workbook.close();
+    try (scratch) {
+      workbook.close();
+    }
   }
 }

@@ -81,6 +81,7 @@ class TableLayoutTest {
       name,n / a,3.0 / b,-15.5 / c,19.1 / d,-3.2 / e,3.4000000000000004 / f,7 => name n 6
       latin,greek / A,C / A+,B / B,B+ => latin greek 3
       alpha,beta / Ann,York / Bob,Hull => alpha beta 2
+      brand,trade / Amazon,Cloud / Google,TV / IBM,Hardware => brand trade 3
       name,n / a,1 / b,2 / c,3 => name n 3
       name,n / a,10 / b,20 / c,30 => name n 3
       name,n / a,0 / b,0 / c,0 / d,0 => name n 4
@@ -139,6 +140,9 @@ class TableLayoutTest {
       Tier,Laut / Hund,Wau / Katze,Miau / Kuh,Muh => --header-line 1 => tier laut 3
       Ann,York / Bob,Hull / Cy,Bath => --header-line 1 => ann york 2
       Fruit / Apple / Pear / Plum => --header-line 1 => fruit 3
+      eBay,Retail / Amazon,Cloud / Google,Search / IBM,Hardware => --header-line 1 => ebay retail 3
+      adidas,Shoes / Amazon,Cloud / Google,Search => --header-line 1 => adidas shoes 2
+      eBay / Amazon / Google / IBM => --header-line 1 => ebay 3
       Ann,York / Bob,Hull / Cy,York => --header-line 0 => c1 c2 3
       Ann,ann@x.org / Bob,bob.b@y.com => --header-line 0 => c1 c2 2
       John Smith,York / Ann Lee,Hull / Bob Ray,Bath => --header-line 0 => c1 c2 3

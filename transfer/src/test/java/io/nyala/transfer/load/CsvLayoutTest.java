@@ -200,8 +200,14 @@ class CsvLayoutTest {
   }
 
   @Test
-  void acceptsEmptyFieldsBehindTheLastValue() throws IOException {
-    assertThat(ImportResult.of(file(HEADER + DATA + DATA.replace("\n", ",\n"))).rows())
+  void refusesEmptyFieldsThatOnlySomeRowsEndWith() throws IOException {
+    String shifted = "item,amount,tax\nA,500,50\nB,700,70\nC,1,200,\nD,2,500,\n";
+    assertRefused(shifted, "line 4", "has 4 fields");
+    assertThatThrownBy(() -> ImportResult.of(file(shifted), "--no-guess"))
+        .hasMessageContaining("has 4 fields");
+    assertThat(
+            ImportResult.of(file(HEADER + DATA + DATA.replace("\n", ",\n")), "--ragged-rows")
+                .rows())
         .hasSize(4)
         .hasSameElementsAs(ROWS);
     assertRefused(HEADER + DATA + "3,Paris, Texas,\n4,Rome, Ohio,\n", "has 4 fields");

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.cli.client.CommandException;
 import io.nyala.transfer.ImportResult;
 import io.nyala.transfer.encoding.EncodingNames;
 import java.io.IOException;
@@ -94,6 +95,27 @@ class EncodingImportTest {
     assertThatThrownBy(() -> ImportResult.of(file))
         .hasMessageContaining("line 3")
         .hasMessageMatching("(?s).*--encoding " + encoding + " \\([^)]*: '" + name + "'\\).*");
+    assertThat(ImportResult.of(file, "--encoding", encoding).rows()).isEqualTo(rows(name));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "windows-1250,Děčín",
+    "windows-1250,Łódź",
+    "x-MacRoman,Zürich",
+    "IBM850,Köln",
+    "Shift_JIS,東京"
+  })
+  void readsOneWordRightlyOrOffersItsReading(String encoding, String name) throws IOException {
+    Path file = file(encoding, name);
+    try {
+      assertThat(ImportResult.of(file).rows()).isEqualTo(rows(name));
+    } catch (CommandException question) {
+      String offered = encoding.equals("Shift_JIS") ? "cp932" : encoding;
+      assertThat(question)
+          .hasMessageContaining("line 3")
+          .hasMessageMatching("(?s).*--encoding " + offered + " \\([^)]*: '" + name + "'\\).*");
+    }
     assertThat(ImportResult.of(file, "--encoding", encoding).rows()).isEqualTo(rows(name));
   }
 

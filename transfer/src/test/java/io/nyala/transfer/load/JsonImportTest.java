@@ -107,6 +107,10 @@ class JsonImportTest {
           {`a`:{`x`:1,`y`:2},`b`:{`x`:`p`,`y`:`q`}} => ~~ => index,a,b: x|1|p y|2|q
           {`x`:{`a`:1,`b`:`p`},`y`:{`a`:2,`b`:`q`}} => ~~ => key,a,b: x|1|p y|2|q
           {`x`:1,`y`:2} => --json-rows members => key,value: x|1 y|2
+          {`users`:{`1`:{`n`:`Ann`},`2`:{`n`:`Bob`}}} => ~~ => key,n: 1|Ann 2|Bob
+          {`users`:{`1`:{`n`:`Ann`},`2`:{`n`:`Bob`}}} => --json-key users => key,n: 1|Ann 2|Bob
+          {`shop`:`x`,`users`:{`1`:{`n`:`Ann`},`2`:{`n`:`Bob`}}} => --json-key users => key,n: 1|Ann 2|Bob
+          {`users`:{`x`:{`a`:1,`b`:`p`},`y`:{`a`:2,`b`:`q`}}} => --json-key users => key,a,b: x|1|p y|2|q
           {`id`:1,`tags`:[`x`,`y`],`at`:{`a`:1}} => ~~ => id,tags,at: 1|[`x`,`y`]|{`a`:1}
           [{`id`:1,`lines`:[{`a`:1}]}] => ~~ => id,lines: 1|[{`a`:1}]
           {`a`:1,`a`:2} {`a`:3} => ~~ => a,a_2: 1|2 3|<null>
@@ -142,6 +146,7 @@ class JsonImportTest {
           {`city`:`x`,`h`:{`t`:[1,2],`v`:[3,4]}} => --json-key h => Add --json-rows columns
           [{`page`:1},[{`n`:1}]] => ~~ => Add --json-key '[1]'
           {`count`:1,`data`:[{`n`:1}]} => --no-guess => Add --json-key 'data'
+          {`users`:{`1`:{`n`:`Ann`},`2`:{`n`:`Bob`}}} => --no-guess --json-key users => Add --json-rows members
           {`a`:{`b`:[{`n`:1}]}} => --json-key a.c => has no member 'a.c'
           {`a`:[1,2],`b`:[3]} => --json-rows columns => 'b' is not a column
           {`columns`:[`a`,`b`],`data`:[[1,2],[3]]} => ~~ => has 1 value, but the document names 2
@@ -176,6 +181,8 @@ class JsonImportTest {
     assertThat(result.rows()).hasSize(20).containsOnly("1");
     assertThat(result.output()).contains("leaves out 'region'");
     assertThat(read("{`title`:`x`,`data`:[{`n`:1}]}", "").rows()).containsExactly("1");
+    assertThatThrownBy(() -> read("{`id`:1001,`name`:`Ann`," + rows, ""))
+        .hasMessageContaining("unclear");
     assertThatThrownBy(() -> read("{`orderId`:7," + rows, "")).hasMessageContaining("unclear");
     assertThatThrownBy(() -> read("{`more`:[{`n`:2}]," + rows, "")).hasMessageContaining("unclear");
   }

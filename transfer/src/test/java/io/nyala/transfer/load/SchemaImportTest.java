@@ -121,4 +121,41 @@ class SchemaImportTest {
     }
     assertThat(ImportResult.of(file).rows()).containsExactly("1");
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--lines=1-2",
+        "--columns=1-2",
+        "--header-rows=2",
+        "--keep-line=1",
+        "--row-names",
+        "--fill-merged-cells"
+      })
+  void refusesOptionsForLinesAndColumns(String option) throws IOException {
+    for (Path file :
+        List.of(avroFile(), Files.writeString(directory.resolve("a.json"), "[{\"a\":1}]"))) {
+      assertThatThrownBy(() -> ImportResult.of(file, option))
+          .hasMessageContaining(option.split("=")[0] + " does not apply");
+    }
+  }
+
+  @Test
+  void namesOptionsWithoutEffect() throws IOException {
+    String[] options = {"--skip-line=1", "--header-line=2", "--extra-rows=skip"};
+    ImportResult avro = ImportResult.of(avroFile(), options);
+    assertThat(avro.rows()).hasSize(1);
+    assertThat(avro.output())
+        .contains(
+            "--skip-line does not apply",
+            "--header-line does not apply",
+            "--extra-rows does not apply");
+    ImportResult json =
+        ImportResult.of(
+            Files.writeString(directory.resolve("a.jsonl"), "{\"a\":1}\n{\"a\":2}\n"), options);
+    assertThat(json.rows()).containsExactly("2");
+    assertThat(json.output())
+        .contains("--header-line does not apply")
+        .doesNotContain("--skip-line");
+  }
 }

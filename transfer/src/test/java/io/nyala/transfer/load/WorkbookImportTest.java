@@ -186,6 +186,8 @@ class WorkbookImportTest {
       ImportResult result = ImportResult.of(save(workbook));
       assertThat(result.rows()).containsExactly("Rome|10|12");
       assertThat(result.output()).contains("and not 'A', 'B'");
+      assertThatThrownBy(() -> ImportResult.of(save(workbook), "--all-sheets"))
+          .hasMessageContainingAll("'A', 'B'", "--sheet 'C'");
       addRow(book, 0, "Measure", "Owner");
       assertThatThrownBy(() -> ImportResult.of(save(workbook)))
           .hasMessageContaining("several sheets");
@@ -204,6 +206,31 @@ class WorkbookImportTest {
           .containsExactly("Ann|2024-01-31");
       assertThat(ImportResult.of(file, "--type", "day=date", "--epoch", "day=spreadsheet").rows())
           .containsExactly("Ann|2024-01-31");
+    }
+  }
+
+  @Test
+  void takesNoTableForNotes() throws IOException {
+    try (Workbook workbook = new HSSFWorkbook()) {
+      Sheet marks = workbook.createSheet("Marks");
+      addRow(marks, 0, "Test", "Ann", "Bob", "Cid");
+      addRow(marks, 1, "Math", 1, 2, 3);
+      Sheet people = workbook.createSheet("People");
+      addRow(people, 0, "Name", "Address");
+      addRow(people, 1, "Ann", "12 High Street York");
+      addRow(people, 2, "Bob", "3 Mill Lane Hull");
+      addRow(people, 3, "Cid", "45 Park Road Bath");
+      addRow(workbook.createSheet("Cover"), 0, "Our class");
+      Path file = save(workbook);
+      assertThatThrownBy(() -> ImportResult.of(file)).hasMessageContaining("several sheets");
+      assertThat(ImportResult.of(file, "--all-sheets").rows()).hasSize(4);
+
+      workbook.setSheetName(1, "Info");
+      assertThatThrownBy(() -> ImportResult.of(save(workbook), "--all-sheets"))
+          .hasMessageContainingAll("'Info'", "--sheet 'Marks'");
+      workbook.cloneSheet(1);
+      workbook.setSheetName(3, "People");
+      assertThat(ImportResult.of(save(workbook), "--all-sheets").rows()).hasSize(7);
     }
   }
 }

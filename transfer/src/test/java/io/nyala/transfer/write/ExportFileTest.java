@@ -8,6 +8,7 @@ import io.nyala.cli.client.ProgressBar;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
 import io.nyala.transfer.ImportResult;
+import io.nyala.transfer.ScratchDirectory;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.exported.RecordedTypes;
 import io.nyala.transfer.value.Cell;
@@ -33,7 +34,6 @@ import org.apache.poi.ss.usermodel.CellType;
 import org.apache.poi.ss.usermodel.Row;
 import org.apache.poi.ss.usermodel.Workbook;
 import org.apache.poi.ss.usermodel.WorkbookFactory;
-import org.apache.poi.util.TempFile;
 import org.apache.poi.xssf.usermodel.XSSFWorkbook;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -266,16 +266,31 @@ class ExportFileTest {
   }
 
   @Test
-  void temporaryFilesOfWorkbooksArePrivateAndNeedNoSharedDirectory(@TempDir Path folder)
+  void temporaryFilesOfWorkbooksArePrivateAndGoWithTheScratchDirectory(@TempDir Path folder)
       throws IOException {
-    new SheetRowWriter(folder.resolve("empty.xlsx"), TransferFormat.XLSX, List.of()).close();
-    Path spilled = TempFile.createTempFile("rows", ".xml").toPath();
-    try {
-      assertThat(spilled).hasParentRaw(Path.of(System.getProperty("java.io.tmpdir")));
-      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(spilled)))
-          .isEqualTo("rw-------");
-    } finally {
-      Files.delete(spilled);
+    ScratchDirectory scratch = ScratchDirectory.createBeside(folder.resolve("a"));
+    Path hidden = scratch.newPath().getParent();
+    try (SheetRowWriter writer =
+        new SheetRowWriter(
+            directory.resolve("a.xlsx"), TransferFormat.XLSX, TEXT_AND_NUMBER, scratch)) {
+      writer.write(new Object[] {"secret", 1L});
+      assertThat(hidden).isNotEmptyDirectory();
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(hidden)))
+          .isEqualTo("rwx------");
+      writer.finish();
+    }
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a.json", "a.jsonl"})
+  void oneRowWithManyStructsComesBack(String name) throws IOException, SQLException {
+    List<Column> columns = ImportResult.table("id int", "items array<struct<n:int>>");
+    String items = "[" + String.join(",", Collections.nCopies(20, "{\"n\":1}")) + "]";
+    Path file = export(name, columns, rows(columns, row("7", items)));
+    assertThat(ImportResult.of(List.of(file), columns, null).rows()).containsExactly("7|" + items);
+    if (name.endsWith(".jsonl")) {
+      assertThat(ImportResult.of(file).rows()).containsExactly("7|" + items);
     }
   }
 
@@ -369,6 +384,11 @@ class ExportFileTest {
           """
           "Total",35/"a",10/"b",25 | 3 | 2
           "a",10/"b",25/,35 | 3 | 2
+          "A",10/"B",20/"Total",30/"Average",15 | 4 | 2
+          "A",10/"B",20/"Average",15/"Total",30 | 4 | 2
+          "A",10/"B",20/,30/"Average",15 | 4 | 2
+          "A",10/"B",20/"Total",30/"Source: the books of our shop", | 4 | 2
+          "Good",10/"Poor",5/"Average",20/"Total",35 | 4 | 3
           "a",10.4/"b",25.3/"Total",35.8 | 3 | 2
           "a",10/"b",25/"Subtotal",35/"c",7/"d",9/"Subtotal",16/"Total",51 | 7 | 4
           "a",10/"b",25/"Total",35/"c",7/"d",9/"Total",16 | 6 | 4
