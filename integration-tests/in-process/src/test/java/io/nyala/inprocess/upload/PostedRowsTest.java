@@ -492,6 +492,14 @@ final class PostedRowsTest {
   }
 
   @Test
+  void onlyAPlainMarkBeginsARowOfNulls() {
+    assertThat(postCsv("escape=%5C", "id,sold_on\n\\\\N,\n\\N,\n")).isEqualTo("-=- \\N=-");
+    // An export of one column writes NULL as the mark, and text in quotes.
+    assertThat(postCsv("", "id\n\\N\n\"\\N\"\n")).isEqualTo("-=- \\N=-");
+    assertThat(postCsv("null=%5CN", "id,sold_on\n\\N,\\N\n")).isEqualTo("-=-");
+  }
+
+  @Test
   void aQuoteInTabSeparatedTextSwallowsNoRows() {
     String body = "id\tsold_on\n1\t\"Heroes\n2\tLow\n3\t12\"\n";
     assertThat(postCsv("delimiter=tab", body)).contains("Line 2: ", "quote=none");

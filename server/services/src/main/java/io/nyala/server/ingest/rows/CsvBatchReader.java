@@ -137,12 +137,13 @@ final class CsvBatchReader {
     }
     isEmptyLine = next == '\n' || next == '\r';
     spansLines = false;
-    boolean beginsWithQuote = next == syntax.quote();
+    boolean beginsWithNullMark = false;
     while (true) {
       field.setLength(0);
       boolean isQuoted = next == syntax.quote();
       next = isQuoted ? readQuoted() : readUnquoted(next);
       boolean isNull = !isQuoted && format.nullText().contentEquals(field);
+      beginsWithNullMark |= fields.isEmpty() && !isQuoted && "\\N".contentEquals(field);
       fields.add(isNull ? null : unescape(field));
       if (next != syntax.delimiter()) {
         break;
@@ -152,11 +153,7 @@ final class CsvBatchReader {
       }
       next = read();
     }
-    isRowOfNulls =
-        !beginsWithQuote
-            && format.nullText().isEmpty()
-            && "\\N".equals(fields.get(0))
-            && isNullFrom(1);
+    isRowOfNulls = beginsWithNullMark && format.nullText().isEmpty() && isNullFrom(1);
     readLineEnd(next);
     return true;
   }
