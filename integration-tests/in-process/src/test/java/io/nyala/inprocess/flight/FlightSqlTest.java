@@ -74,6 +74,7 @@ final class FlightSqlTest {
   @BeforeAll
   static void start() throws Exception {
     server = new FlightSqlServer(directory);
+    server.sessions.useDefaults((user, database) -> Map.of("hivevar:tenant", database));
   }
 
   @AfterAll
@@ -87,6 +88,8 @@ final class FlightSqlTest {
       caller.flight.close();
     }
     server.awaitNothingOpen();
+    // A connection that ended later would satisfy the next test's wait in disconnect().
+    await(() -> server.port.server().connectionCount() == 0);
   }
 
   /** A client with a connection of its own. */
@@ -116,6 +119,10 @@ final class FlightSqlTest {
 
     List<String> rows(String query) throws Exception {
       return read(sql.execute(query, login));
+    }
+
+    List<String> rows(String query, String header, String value) throws Exception {
+      return read(sql.execute(query, login, TestFlightPort.header(header, value)));
     }
 
     /** Ends the connection, and waits until the server has noticed. */
@@ -493,6 +500,78 @@ final class FlightSqlTest {
     server.skip(Duration.ofHours(2));
     assertThat(plain.rows("SELECT current_database()")).containsExactly("sales");
     assertFails(FlightStatusCode.NOT_FOUND, "The session has ended", () -> moved.rows("SELECT 1"));
+  }
+
+  /** Lets enough time pass for the release of sessions without state. */
+  private static void idle() {
+    await(() -> server.operations.unclosedOperations().isEmpty());
+    server.skip(Duration.ofMinutes(3));
+  }
+
+  @Test
+  void aDatabaseHeaderSelectsTheSameDefaultsWithAndWithoutIdleTime() throws Exception {
+    String query = "SELECT current_database(), '${tenant}', '${hiveconf:hive.x}'";
+    for (boolean isIdle : List.of(false, true)) {
+      Caller admin = new Caller("admin");
+      admin.rows("SELECT 1", "hive.x", "1");
+      for (String step :
+          List.of("database=sales", "database=hr", "schema=default", "database=sales")) {
+        String[] header = step.split("=", -1);
+        String expected = header[1] + "|" + header[1] + "|1";
+        assertThat(admin.rows(query, header[0], header[1])).containsExactly(expected);
+        if (isIdle) {
+          idle();
+          assertThat(server.sessions.openSessions()).isEmpty();
+          assertThat(admin.rows(query, "database", "")).containsExactly(expected);
+          idle();
+        }
+      }
+    }
+  }
+
+  @Test
+  void aHeaderThatChangesASessionWithStateActsLikeUse() throws Exception {
+    Caller admin = new Caller("admin");
+    admin.rows("USE sales");
+    assertThat(admin.rows("SELECT current_database(), '${tenant}'", "database", "hr"))
+        .containsExactly("hr|default");
+    admin.rows("USE default");
+    idle();
+    assertThat(admin.rows("SELECT current_database()")).containsExactly("default");
+  }
+
+  @Test
+  void theOptionApplicationOutlastsIdleTime() throws Exception {
+    Caller alice = new Caller("alice");
+    alice.sql.setSessionOptions(
+        new SetSessionOptionsRequest(
+            Map.of("application", SessionOptionValueFactory.makeSessionOptionValue("etl"))),
+        alice.login);
+    idle();
+    alice.rows("SELECT 1");
+    assertThat(server.sessions.openSessions().get(0).clientInfo()).containsValue("etl");
+    alice.sql.setSessionOptions(
+        new SetSessionOptionsRequest(
+            Map.of("application", SessionOptionValueFactory.makeEmptySessionOptionValue())),
+        alice.login);
+    assertThat(server.sessions.openSessions().get(0).clientInfo())
+        .containsValue("Arrow Flight SQL");
+  }
+
+  @Test
+  void columnNamesHaveNoPrefixAfterReset() throws Exception {
+    Caller alice = new Caller("alice");
+    for (String reset : List.of("RESET", "RESET hive.resultset.use.unique.column.names")) {
+      alice.rows(reset);
+      assertThat(
+              alice
+                  .sql
+                  .getExecuteSchema("SELECT * FROM sales.orders", alice.login)
+                  .getSchema()
+                  .getFields())
+          .extracting(Field::getName)
+          .startsWith("id");
+    }
   }
 
   @Test

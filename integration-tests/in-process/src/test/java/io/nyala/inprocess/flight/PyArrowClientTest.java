@@ -24,6 +24,7 @@ import java.sql.Statement;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,13 +83,16 @@ final class PyArrowClientTest {
                   "LARGE", FlightSqlServer.LARGE));
       Process python = builder.start();
       try {
-        String lastStep = python.inputReader(UTF_8).readLine();
+        // The timeout interrupts this thread, which would not end a read from a pipe.
+        FutureTask<String> firstLine = new FutureTask<>(python.inputReader(UTF_8)::readLine);
+        new Thread(firstLine, "python-output").start();
+        String lastStep = firstLine.get();
         assertThat(lastStep).as(Files.readString(errors)).isEqualTo("cancelled");
         FlightSqlServer.await(() -> server.operations.unclosedOperations().isEmpty());
         python.getOutputStream().close();
         assertThat(python.waitFor()).isZero();
       } finally {
-        python.destroy();
+        python.destroyForcibly();
       }
       server.awaitNothingOpen();
     }

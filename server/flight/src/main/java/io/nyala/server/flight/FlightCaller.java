@@ -1,9 +1,7 @@
 package io.nyala.server.flight;
 
 import io.grpc.Context;
-import io.nyala.security.identity.AuthenticatedName;
 import io.nyala.spi.security.UserIdentity;
-import java.time.Instant;
 import org.apache.arrow.flight.CallHeaders;
 import org.apache.arrow.flight.CallStatus;
 import org.apache.arrow.flight.FlightProducer.CallContext;
@@ -15,19 +13,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param identity the user with current groups and the client's address; under impersonation, the
  *     impersonated user
- * @param authority the mechanism that checked the user's credentials. Our own token has the
- *     authority of the login that obtained it
  * @param loginId identifies one login of one user. It is not secret. Clients that share a token
  *     have the same id
  * @param connectionId identifies the TCP connection within this process
- * @param expiresAt when the credentials of the call expire
  */
-public record FlightCaller(
-    UserIdentity identity,
-    AuthenticatedName.Authority authority,
-    String loginId,
-    long connectionId,
-    Instant expiresAt)
+public record FlightCaller(UserIdentity identity, String loginId, long connectionId)
     implements FlightServerMiddleware {
   static final Key<FlightCaller> KEY = Key.of("nyala-caller");
   static final Context.Key<FlightCaller> CURRENT = Context.key("nyala-caller");

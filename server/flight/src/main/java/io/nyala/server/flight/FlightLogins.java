@@ -222,8 +222,7 @@ public final class FlightLogins {
       identity = identities.impersonate(identity, proxyUser);
       id += "/" + identity.user();
     }
-    return new FlightCaller(
-        identity, login.name().authority(), id, connection.id(), login.expiresAt());
+    return new FlightCaller(identity, id, connection.id());
   }
 
   /** Logs and audits a refusal at a limited rate, and returns the message for the client. */

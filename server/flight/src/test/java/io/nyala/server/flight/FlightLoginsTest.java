@@ -106,7 +106,6 @@ class FlightLoginsTest {
     FlightCaller caller = producer.callers.get(0);
     assertThat(caller.identity().groups()).containsExactly("analysts");
     assertThat(caller.identity().clientAddress()).isEqualTo("127.0.0.1");
-    assertThat(caller.authority()).isEqualTo(AuthenticatedName.Authority.LDAP);
 
     assertThatThrownBy(() -> client.authenticateBasicToken("bob", "guess"))
         .hasMessageContaining("refused: check the user name and the password")

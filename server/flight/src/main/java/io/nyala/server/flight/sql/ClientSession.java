@@ -4,15 +4,17 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.nyala.server.operation.Operation;
 import io.nyala.server.session.Session;
 import io.nyala.server.statement.SessionSetting;
+import io.nyala.server.statement.SessionSettings;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.function.ResourceKind;
 import io.nyala.spi.security.UserIdentity;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,34 +23,41 @@ import org.jspecify.annotations.Nullable;
  * without state may be closed at any idle moment, and the next call opens another. Thread-safe.
  */
 final class ClientSession {
-  /** The application's name in the query history and in the rules of pools. */
-  private static final String DEFAULT_APPLICATION = "Arrow Flight SQL";
-
   private static final long NO_CONNECTION = -1;
 
   private final ProducerServices services;
   private final String id;
   private final PreparedStatements prepared;
 
-  /** The latest value of each header that is an option. */
+  /** The latest value of each header that is an option, in the order of their changes. */
   @GuardedBy("this")
-  private final Map<String, String> headerOptions = new TreeMap<>();
+  private final Map<String, String> headerOptions = new LinkedHashMap<>();
 
   private volatile @Nullable OpenSession open;
   private volatile Instant lastUsedAt;
   private volatile boolean isClosed;
-  private volatile boolean wasClosedWithState;
 
-  /** A session, and the database and settings that its headers have given it. */
-  private record OpenSession(Session session, String database, Map<String, String> settings) {
+  /** Whether the session had state when it was closed, or when a header changed. */
+  private volatile boolean hasLastingState;
+
+  /** A session, and the database, settings and application that its headers have given it. */
+  private record OpenSession(
+      Session session,
+      String database,
+      Map<String, String> settings,
+      @Nullable String application) {
     static OpenSession of(Session session) {
       return new OpenSession(
-          session, session.currentDatabase(), session.settings().explicitSettings());
+          session,
+          session.currentDatabase(),
+          session.settings().explicitSettings(),
+          SessionOptions.application(session));
     }
 
     boolean hasState() {
       return !session.currentDatabase().equals(database)
           || !session.settings().explicitSettings().equals(settings)
+          || !Objects.equals(SessionOptions.application(session), application)
           || !session.identity().hasAllRolesActive()
           || session.hasTemporaryTablesOrMacros()
           || !session.definitions().preparedStatements().isEmpty()
@@ -76,7 +85,7 @@ final class ClientSession {
 
   boolean hasState() {
     OpenSession current = open;
-    return wasClosedWithState
+    return hasLastingState
         || (current != null && (current.session().isClosed() || current.hasState()));
   }
 
@@ -118,10 +127,12 @@ final class ClientSession {
       throw lostError();
     }
     if (current == null) {
-      Map<String, String> options = new TreeMap<>(headerOptions);
-      options.putAll(headers);
+      Map<String, String> options = new LinkedHashMap<>(headerOptions);
+      headers.forEach((name, value) -> putLastIfChanged(options, name, value));
       current = OpenSession.of(openSession(user, options));
       open = current;
+      headerOptions.clear();
+      headerOptions.putAll(options);
     } else {
       Session session = current.session();
       services
@@ -129,24 +140,40 @@ final class ClientSession {
           .requireSession(session.id().guid(), session.id().secretBytes(), user)
           .renewIdentity(services.identities()::withCurrentGroups);
       if (!headerOptions.entrySet().containsAll(headers.entrySet())) {
-        applyChangedHeaders(current, headers);
+        applyChangedHeaders(session, headers);
       }
     }
-    headerOptions.putAll(headers);
     return current.session();
   }
 
+  /**
+   * Makes a session without state equal to a new one with these headers, because idle time could
+   * have replaced it by one. In a session with state, the headers act like USE and SET.
+   */
   @GuardedBy("this")
-  private void applyChangedHeaders(OpenSession current, Map<String, String> headers) {
-    boolean hadState = current.hasState();
-    headers.forEach(
-        (name, value) -> {
-          if (!value.equals(headerOptions.get(name))) {
-            SessionOptions.apply(services, current.session(), name, value);
-            headerOptions.put(name, value);
-          }
-        });
-    open = hadState ? current : OpenSession.of(current.session());
+  private void applyChangedHeaders(Session session, Map<String, String> headers) {
+    hasLastingState = hasState();
+    try {
+      headers.forEach(
+          (name, value) -> {
+            if (!value.equals(headerOptions.get(name))) {
+              SessionOptions.apply(services, session, name, value);
+              putLastIfChanged(headerOptions, name, value);
+              if (!hasLastingState && SessionOptions.namesDatabase(name, value)) {
+                startInCurrentDatabase(session, headerOptions);
+              }
+            }
+          });
+    } finally {
+      open = OpenSession.of(session);
+    }
+  }
+
+  private static void putLastIfChanged(Map<String, String> options, String name, String value) {
+    if (!value.equals(options.get(name))) {
+      options.remove(name);
+      options.put(name, value);
+    }
   }
 
   private Session openSession(UserIdentity user, Map<String, String> options) {
@@ -154,28 +181,35 @@ final class ClientSession {
     Session session = services.sessions().open(user, NO_CONNECTION);
     try {
       services.loginAudit().recordAcceptedLogin(user, session.sessionId());
-      session.clientInfo().put(SessionOptions.APPLICATION_INFO, DEFAULT_APPLICATION);
+      SessionOptions.resetApplication(session);
       options.forEach(
           (name, value) -> {
             if (SessionOptions.namesDatabase(name, value)) {
               SessionOptions.apply(services, session, name, value);
-              session.startInDatabase(value);
             }
           });
-      // Data frames and Flight's drivers take a label as it is, so "t.id" would not be found as
-      // "id".
-      session.settings().set(SessionSetting.UNIQUE_COLUMN_NAMES.key(), "false");
-      options.forEach(
-          (name, value) -> {
-            if (!SessionOptions.namesDatabase(name, value)) {
-              SessionOptions.apply(services, session, name, value);
-            }
-          });
+      startInCurrentDatabase(session, options);
       return session;
     } catch (RuntimeException e) {
       services.sessions().close(session);
       throw e;
     }
+  }
+
+  /** Replaces all settings by the defaults of the current database, and then applies options. */
+  private void startInCurrentDatabase(Session session, Map<String, String> options) {
+    SessionSettings settings = session.settings();
+    session.startInDatabase(session.currentDatabase());
+    settings.reset(List.of());
+    // Data frames and Flight's drivers take a label as it is, so "t.id" would not be found as "id".
+    settings.set(SessionSetting.UNIQUE_COLUMN_NAMES.key(), "false");
+    settings.resetTo(settings.explicitSettings());
+    options.forEach(
+        (name, value) -> {
+          if (!SessionOptions.namesDatabase(name, value)) {
+            SessionOptions.apply(services, session, name, value);
+          }
+        });
   }
 
   /** Closes a session that has no state and no operation, unless it was used after {@code time}. */
@@ -190,7 +224,7 @@ final class ClientSession {
   /** Ends the client's statements, and drops its temporary tables. Idempotent. */
   synchronized void close() {
     OpenSession current = open;
-    wasClosedWithState = hasState();
+    hasLastingState = hasState();
     isClosed = true;
     prepared.close();
     if (current != null) {

@@ -44,7 +44,7 @@ final class SessionHeaders implements FlightServerMiddleware {
             ? Optional.of(new SessionCookie(match.group(1), match.group(2).equals("1")))
             : Optional.empty();
     for (String name : headers.keys()) {
-      if (SessionOptions.isHeader(name)) {
+      if (SessionOptions.isHeader(name) && !SessionOptions.isIgnored(name, headers.get(name))) {
         options.put(name, headers.get(name));
       }
     }

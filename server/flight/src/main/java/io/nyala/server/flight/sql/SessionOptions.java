@@ -14,10 +14,14 @@ import org.apache.arrow.flight.SessionOptionValue;
 import org.apache.arrow.flight.SessionOptionValueFactory;
 import org.apache.arrow.flight.SessionOptionValueVisitor;
 import org.apache.arrow.flight.SetSessionOptionsResult;
+import org.jspecify.annotations.Nullable;
 
 /** Applies and lists the options of a session: its database, its application and its settings. */
 final class SessionOptions {
-  static final String APPLICATION_INFO = "ApplicationName";
+  private static final String APPLICATION_INFO = "ApplicationName";
+
+  /** The application's name in the query history and in the rules of pools. */
+  private static final String DEFAULT_APPLICATION = "Arrow Flight SQL";
 
   /** Flight SQL calls a database a schema. The JDBC driver can only set the catalog. */
   private static final Set<String> DATABASE_OPTIONS = Set.of("database", "schema", "catalog");
@@ -42,6 +46,19 @@ final class SessionOptions {
     return DATABASE_OPTIONS.contains(option)
         && !value.isEmpty()
         && !(option.equals("catalog") && MetadataCommands.isOurCatalog(value));
+  }
+
+  /** Returns whether an option could name a database but does not, and so has no effect. */
+  static boolean isIgnored(String option, String value) {
+    return DATABASE_OPTIONS.contains(option) && !namesDatabase(option, value);
+  }
+
+  static @Nullable String application(Session session) {
+    return session.clientInfo().get(APPLICATION_INFO);
+  }
+
+  static void resetApplication(Session session) {
+    session.clientInfo().put(APPLICATION_INFO, DEFAULT_APPLICATION);
   }
 
   /** Applies one option. Throws the errors of USE and SET. */
@@ -74,6 +91,8 @@ final class SessionOptions {
               apply(services, session, name, value.acceptVisitor(new OptionText()));
             } else if (DATABASE_OPTIONS.contains(name)) {
               session.useDatabase("default");
+            } else if (name.equals(APPLICATION_OPTION)) {
+              resetApplication(session);
             } else {
               session.settings().reset(List.of(name));
             }
