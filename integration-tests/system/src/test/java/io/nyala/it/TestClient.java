@@ -41,7 +41,9 @@ public final class TestClient implements AutoCloseable {
   public List<String> rows(String sql) throws SQLException {
     List<String> lines = new ArrayList<>();
     try (Statement statement = connection.createStatement()) {
-
+      // The driver keeps the log only if it is asked for before the statement runs.
+      QueryLog messages =
+          statement.isWrapperFor(QueryLog.class) ? statement.unwrap(QueryLog.class) : null;
       if (statement.execute(sql)) {
         try (ResultSet rows = statement.getResultSet()) {
           while (rows.next()) {
@@ -49,8 +51,7 @@ public final class TestClient implements AutoCloseable {
           }
         }
       }
-      if (statement.isWrapperFor(QueryLog.class)) {
-        QueryLog messages = statement.unwrap(QueryLog.class);
+      if (messages != null) {
         log = messages.getQueryLog();
         queryId = messages.getQueryId();
       }
