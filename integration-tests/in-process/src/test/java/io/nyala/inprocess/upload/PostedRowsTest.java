@@ -508,7 +508,13 @@ final class PostedRowsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"ISO-8859-1,ISO-8859-1,Köln", "cp949,MS949,똠방", "cp932,MS932,①髙", "utf-16,UTF-16,😀"})
+  @CsvSource({
+    "ISO-8859-1,ISO-8859-1,Köln",
+    "cp949,MS949,똠방",
+    "cp932,MS932,①髙",
+    "cp936,x-mswin-936,北京€",
+    "utf-16,UTF-16,😀"
+  })
   void decodesTheDeclaredCharset(String name, String javaName, String text) {
     byte[] body = ("id\n" + text + "\n").getBytes(Charset.forName(javaName));
     assertThat(postText("", "text/csv; charset=" + name, body)).isEqualTo(text + "=-");

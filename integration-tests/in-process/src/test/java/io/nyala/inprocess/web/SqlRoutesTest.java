@@ -208,6 +208,9 @@ final class SqlRoutesTest {
     assertThat(server.web.get("alice", tab.downloadPath()).body()).endsWith("\"a\"\",\nb\"\r\n");
     tab.rows("SELECT CAST(NULL AS INT) AS x, CAST(NULL AS STRING) AS y");
     assertThat(server.web.get("alice", tab.downloadPath()).body()).endsWith("\r\n\\N,\r\n");
+    tab.rows("SELECT '\u00A0=1' AS x, '\u3000 @a' AS y, '\u00E9=1' AS z");
+    assertThat(server.web.get("alice", tab.downloadPath()).body())
+        .endsWith("\"'\u00A0=1\",\"'\u3000 @a\",\"\u00E9=1\"\r\n");
     tab.rows("SELECT \"'=1\" AS x, CAST('-Infinity' AS DOUBLE) AS y");
     assertThat(server.web.get("alice", tab.downloadPath()).body())
         .endsWith("\"''=1\",\"'-Infinity\"\r\n");

@@ -120,11 +120,11 @@ public final class CsvText {
   private boolean looksLikeFormula() {
     byte[] bytes = value.array();
     int i = 0;
-    while (i < value.size() && ((bytes[i] >= 0 && bytes[i] <= ' ') || bytes[i] == '\'')) {
+    while (i < value.size() && skippedLength(bytes, i) > 0) {
       if (bytes[0] == '\'' && (bytes[i] == '\t' || bytes[i] == '\r' || bytes[i] == '\n')) {
         return true;
       }
-      i++;
+      i += skippedLength(bytes, i);
     }
     if (i == value.size()) {
       return false;
@@ -134,5 +134,23 @@ public final class CsvText {
       first = (bytes[i + 2] & 0x3F) + ' '; // the ASCII character of a full-width form
     }
     return first == '=' || first == '+' || first == '-' || first == '@';
+  }
+
+  /**
+   * Returns the bytes of the apostrophe, control character or Unicode space at a position, or 0.
+   */
+  private int skippedLength(byte[] bytes, int i) {
+    if (bytes[i] >= 0) {
+      return bytes[i] <= ' ' || bytes[i] == '\'' ? 1 : 0;
+    }
+    int length = (bytes[i] & 0xE0) == 0xC0 ? 2 : (bytes[i] & 0xF0) == 0xE0 ? 3 : 0;
+    if (length == 0 || i + length > value.size()) {
+      return 0;
+    }
+    int character = bytes[i] & 0x1F;
+    for (int next = 1; next < length; next++) {
+      character = (character << 6) | (bytes[i + next] & 0x3F);
+    }
+    return Character.isSpaceChar(character) ? length : 0;
   }
 }

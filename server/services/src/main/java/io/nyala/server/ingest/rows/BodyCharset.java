@@ -17,6 +17,7 @@ final class BodyCharset {
   private static final Map<String, String> WINDOWS_CODE_PAGES =
       Map.of(
           "cp932", "windows-31j",
+          "cp936", "x-mswin-936",
           "cp949", "x-windows-949",
           "ks_c_5601-1987", "x-windows-949",
           "cp950", "x-windows-950",
