@@ -2,8 +2,13 @@ package io.nyala.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.jdbc.NyalaDriver;
+import io.nyala.spi.process.NyalaVersion;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +31,15 @@ final class NyalaCommandTest {
     assertThat(command.execute((name + " --help").split(" "))).isZero();
     assertThat(out.toString()).startsWith("Usage: nyala " + name);
     assertThat(err.toString()).isEmpty();
+  }
+
+  @Test
+  void thePomTheServerAndTheDriverHaveOneVersion() throws IOException {
+    assertThat(Files.readAllLines(Path.of("..", "..", "pom.xml")))
+        .contains("  <version>" + NyalaVersion.CURRENT + "</version>");
+    NyalaDriver driver = new NyalaDriver();
+    assertThat(NyalaVersion.CURRENT)
+        .startsWith(driver.getMajorVersion() + "." + driver.getMinorVersion() + ".");
   }
 
   /** Beeline would drop the whole text, or its last quote. */
