@@ -1,6 +1,7 @@
 package io.nyala.server.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
@@ -15,14 +16,26 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Links in the documentation lead somewhere, its classes exist, and its lines are short. */
+/**
+ * Links in the Markdown files lead somewhere, the classes and keys that they name exist, and the
+ * manual stays short.
+ */
 final class DocumentationTest {
   private static final Path TOP = Path.of("..", "..").toAbsolutePath().normalize();
 
   /** The target of a link. A Kerberos rule such as {@code RULE:[1:$1@$0](…)} is not a link. */
   private static final Pattern LINK = Pattern.compile("(?<!\\$0)]\\(([^)\\s]+)\\)");
+
+  /** The target of a link's definition, or of an HTML element. */
+  private static final Pattern OTHER_LINK =
+      Pattern.compile("(?m)(?:^\\[[^]^]+]: +|<(?:a|img)\\b[^>]*\\b(?:href|src)=\")([^\"\\s]+)");
+
+  private static final long MAX_WRITTEN_WORDS = 85_000;
+  private static final long MAX_REFERENCE_WORDS = 24_000;
 
   private static final Pattern CLASS = Pattern.compile("`([A-Z][a-z0-9]+(?:[A-Z][A-Za-z0-9]*)+)`");
 
@@ -49,15 +62,41 @@ final class DocumentationTest {
   void linksLeadSomewhere() throws IOException {
     List<String> dead = new ArrayList<>();
     for (Path page : pages()) {
-      Matcher links = LINK.matcher(Files.readString(page));
+      findDeadLinks(page).forEach(link -> dead.add(TOP.relativize(page) + ": " + link));
+    }
+    assertThat(dead).isEmpty();
+  }
+
+  @Test
+  void findsMissingFilesAndAnchors(@TempDir Path directory) throws IOException {
+    String text =
+        """
+        # The `SET` statement
+        ## Limits
+        ## Limits
+        ```
+        # comment
+        ```
+        [a](#the-set-statement) [b](page.md#limits-1) [c](https://example.com/gone)
+        [d](gone.md) [e](#limits-2) [f](#comment) <img src="gone.png">
+        """;
+
+    assertThat(findDeadLinks(Files.writeString(directory.resolve("page.md"), text)))
+        .containsExactly("gone.md", "#limits-2", "#comment", "gone.png");
+  }
+
+  private static List<String> findDeadLinks(Path page) throws IOException {
+    List<String> dead = new ArrayList<>();
+    for (Pattern form : List.of(LINK, OTHER_LINK)) {
+      Matcher links = form.matcher(Files.readString(page));
       while (links.find()) {
         String link = links.group(1);
         if (!link.matches("[a-z]+:.*") && !leadsSomewhere(page, link)) {
-          dead.add(TOP.relativize(page) + ": " + link);
+          dead.add(link);
         }
       }
     }
-    assertThat(dead).isEmpty();
+    return dead;
   }
 
   private static boolean leadsSomewhere(Path page, String link) throws IOException {
@@ -72,13 +111,101 @@ final class DocumentationTest {
   /** Anchors as GitHub makes them of headings. */
   private static Set<String> anchors(Path page) throws IOException {
     Set<String> anchors = new HashSet<>();
-    for (String line : Files.readAllLines(page)) {
-      if (line.startsWith("#")) {
-        String words = line.replaceFirst("#+ *", "").toLowerCase(Locale.ROOT);
-        anchors.add(words.replaceAll("[^\\p{L}\\p{N}_ -]", "").replace(' ', '-'));
+    for (String heading : headings(Files.readString(page))) {
+      String words = heading.toLowerCase(Locale.ROOT);
+      String anchor = words.replaceAll("[^\\p{L}\\p{N}_ -]", "").replace(' ', '-');
+      String unique = anchor;
+      for (int repetition = 1; !anchors.add(unique); repetition++) {
+        unique = anchor + "-" + repetition;
       }
     }
     return anchors;
+  }
+
+  private static List<String> headings(String text) {
+    List<String> headings = new ArrayList<>();
+    boolean fenced = false;
+    for (String line : text.lines().toList()) {
+      fenced ^= line.strip().startsWith("```");
+      if (!fenced && line.matches("#+ .*")) {
+        headings.add(line.replaceFirst("#+", "").strip());
+      }
+    }
+    return headings;
+  }
+
+  @Test
+  void headingsAreNotQuestions() throws IOException {
+    assertThat(findQuestions("# Limits\nWhy?\n## What fails? \n")).containsExactly("What fails?");
+    List<String> questions = new ArrayList<>();
+    for (Path page : pages()) {
+      findQuestions(Files.readString(page))
+          .forEach(heading -> questions.add(TOP.relativize(page) + ": " + heading));
+    }
+    assertThat(questions).as("use nouns as headings").isEmpty();
+  }
+
+  private static Stream<String> findQuestions(String text) {
+    return headings(text).stream().filter(heading -> heading.endsWith("?"));
+  }
+
+  @Test
+  void manualIsShort() throws IOException {
+    assertThat(countWords("| a | b-c |\n\n  `d`\te.\n")).isEqualTo(7);
+    long reference = countWordsBelow("docs/reference");
+    long written = countWordsBelow("docs") - reference;
+    assertAll(
+        () -> assertThat(written).as("words of written pages").isBetween(1L, MAX_WRITTEN_WORDS),
+        () -> assertThat(reference).as("words of references").isBetween(1L, MAX_REFERENCE_WORDS));
+  }
+
+  private static long countWordsBelow(String directory) throws IOException {
+    long words = 0;
+    for (Path page : pages()) {
+      if (page.startsWith(TOP.resolve(directory))) {
+        words += countWords(Files.readString(page));
+      }
+    }
+    return words;
+  }
+
+  /** Counts as {@code wc -w} does. */
+  private static long countWords(String text) {
+    return Pattern.compile("\\S+").matcher(text).results().count();
+  }
+
+  @Test
+  void namedKeysExist() throws IOException {
+    KeyNames keys = new KeyNames();
+    for (String ending : List.of(".java", "pom.xml", "log4j2-test.xml")) {
+      for (Path file : files(ending)) {
+        keys.addSource(file, Files.readString(file));
+      }
+    }
+    List<String> unknown = new ArrayList<>();
+    for (Path page : pages()) {
+      keys.findUnknown(Files.readString(page))
+          .forEach(key -> unknown.add(TOP.relativize(page) + ": " + key));
+    }
+    assertThat(unknown).isEmpty();
+  }
+
+  @Test
+  void findsKeysThatNothingReads() {
+    KeyNames keys = new KeyNames();
+    keys.addSource(Path.of("m/src/main/A.java"), "X = \"nyala.sample\"; // \"nyala.comment\"");
+    keys.addSource(
+        Path.of("m/src/test/B.java"), "getLong(\"nyala.seed\"); set(\"nyala.misspelled\")");
+    String text =
+        """
+        `nyala.thrift.port`, `.http.port` and `.pord`, `nyala.kafka.main.servers`, `nyala.ldap.*`,
+        SET nyala.sql.dialect=impala; -Dnyala.seed=1 nyala.sample. io.nyala.jdbc /etc/nyala.keytab
+        <name>nyala.thrift</name> `nyala.lpad.*` -Dnyala.misspelled=1 `nyala.comment`
+        """;
+
+    assertThat(keys.findUnknown(text))
+        .containsExactly(
+            ".pord", "nyala.thrift", "nyala.lpad.*", "nyala.misspelled", "nyala.comment");
   }
 
   @Test
@@ -139,7 +266,7 @@ final class DocumentationTest {
           @Override
           public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
             String name = directory.getFileName().toString();
-            return name.equals("target") || name.startsWith(".")
+            return name.equals("target") || (name.startsWith(".") && !name.equals(".github"))
                 ? FileVisitResult.SKIP_SUBTREE
                 : FileVisitResult.CONTINUE;
           }
