@@ -2,6 +2,7 @@ package io.nyala.semantics.compile;
 
 import io.nyala.semantics.function.Kernel;
 import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.PhysicalKind;
 import io.nyala.spi.type.TypeKind;
 import java.util.List;
 
@@ -91,6 +92,14 @@ record ColumnReadGenerator(
           .append(' ')
           .append(holderFieldName());
       fields.append(" = new ").append(javaType.getCanonicalName()).append("();\n");
+    }
+  }
+
+  /** Generates the statements of {@link RowProgram#unbind} for this column. */
+  void generateUnbinding(StringBuilder code) {
+    if (type.physical() == PhysicalKind.BYTES) {
+      code.append(fieldName(arrayDeclarations.get(0))).append(" = null;\n");
+      code.append(holderFieldName()).append(".setEmpty();\n");
     }
   }
 

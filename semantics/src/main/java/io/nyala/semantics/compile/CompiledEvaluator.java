@@ -1,7 +1,9 @@
 package io.nyala.semantics.compile;
 
 import io.nyala.semantics.EvaluationContext;
+import io.nyala.semantics.value.BytesBuilder;
 import io.nyala.semantics.vector.FlatVectorBuilder;
+import io.nyala.semantics.vector.ValueSizeEstimates;
 import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.type.DataType;
@@ -223,8 +225,11 @@ final class CompiledEvaluator implements ExpressionEvaluator {
   private Vector[] interpretAll(VectorBatch batch, int[] rows, int count) {
     List<InterpretedEvaluator> evaluators = getOrCreateInterpreters();
     Vector[] results = new Vector[evaluators.size()];
+    long createdBytes = 0;
     for (int i = 0; i < results.length; i++) {
       results[i] = evaluators.get(i).project(batch, rows, count);
+      createdBytes += ValueSizeEstimates.ownedBytes(results[i]);
+      BytesBuilder.checkGroupSize(createdBytes);
     }
     return results;
   }

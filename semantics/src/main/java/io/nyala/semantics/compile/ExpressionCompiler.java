@@ -99,7 +99,10 @@ public final class ExpressionCompiler {
     List<Conjunct> conjuncts =
         filter.isPresent() ? planConjuncts(filter.get(), context) : List.of();
     return new FilterAndProjectProcessor(
-        conjuncts, planProjections(projections, context), projections.size());
+        conjuncts,
+        planProjections(projections, context),
+        projections.size(),
+        context.cancellation());
   }
 
   /** Returns the conditions of a filter in their order. Neighbouring ranges of a column merge. */

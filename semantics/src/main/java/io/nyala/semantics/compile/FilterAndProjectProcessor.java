@@ -1,6 +1,8 @@
 package io.nyala.semantics.compile;
 
 import io.nyala.semantics.value.BytesBuilder;
+import io.nyala.semantics.value.WorkingMemory;
+import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
@@ -15,13 +17,18 @@ final class FilterAndProjectProcessor implements BatchProcessor {
   private final List<Conjunct> conjuncts;
   private final List<ProjectionStep> projectionSteps;
   private final int outputColumnCount;
+  private final CancellationToken cancellation;
 
   /**
    * @param projectionSteps the steps that compute the output; each step computes one or more output
    *     columns
    */
   FilterAndProjectProcessor(
-      List<Conjunct> conjuncts, List<ProjectionStep> projectionSteps, int outputColumnCount) {
+      List<Conjunct> conjuncts,
+      List<ProjectionStep> projectionSteps,
+      int outputColumnCount,
+      CancellationToken cancellation) {
+    this.cancellation = cancellation;
     this.conjuncts = List.copyOf(conjuncts);
     this.projectionSteps = List.copyOf(projectionSteps);
     this.outputColumnCount = outputColumnCount;
@@ -31,11 +38,14 @@ final class FilterAndProjectProcessor implements BatchProcessor {
   public int filter(VectorBatch batch, int[] selected) {
     int count = batch.size();
     Selection.selectAll(selected, count);
-    for (Conjunct conjunct : conjuncts) {
-      if (count == 0) {
-        break;
+    WorkingMemory memory = WorkingMemory.open(cancellation);
+    try (memory) {
+      for (Conjunct conjunct : conjuncts) {
+        if (count == 0) {
+          break;
+        }
+        count = conjunct.retain(batch, selected, count);
       }
-      count = conjunct.retain(batch, selected, count);
     }
     return count;
   }
@@ -44,10 +54,11 @@ final class FilterAndProjectProcessor implements BatchProcessor {
   public VectorBatch project(VectorBatch batch, int[] selected, int count) {
     Vector[] columns = new Vector[outputColumnCount];
     long createdBytes = 0;
-    for (ProjectionStep projection : projectionSteps) {
-      createdBytes += projection.project(batch, selected, count, columns);
-      if (createdBytes > BytesBuilder.MAX_GROUP_BYTES) {
-        throw BytesBuilder.groupTooLargeError();
+    WorkingMemory memory = WorkingMemory.open(cancellation);
+    try (memory) {
+      for (ProjectionStep projection : projectionSteps) {
+        createdBytes += projection.project(batch, selected, count, columns);
+        BytesBuilder.checkGroupSize(createdBytes);
       }
     }
     return new VectorBatch(count, columns);

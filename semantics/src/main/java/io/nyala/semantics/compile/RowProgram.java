@@ -29,6 +29,7 @@ public abstract class RowProgram {
       bind(columns, batchSize);
       project(rows, count, results);
     } finally {
+      unbind();
       texts.releaseIfLarge();
     }
   }
@@ -40,6 +41,7 @@ public abstract class RowProgram {
       bind(columns, batchSize);
       return filter(rows, count, selectedRows);
     } finally {
+      unbind();
       texts.releaseIfLarge();
     }
   }
@@ -49,6 +51,12 @@ public abstract class RowProgram {
    * expressions read, in the order of {@link GeneratedSource#inputColumnIndexes}.
    */
   protected abstract void bind(VectorView[] columns, int batchSize);
+
+  /**
+   * Forgets the strings of the batch. A field that refers to one would keep a whole input column or
+   * a released buffer in the heap, where nothing accounts for it.
+   */
+  protected abstract void unbind();
 
   /**
    * Evaluates the expressions for the rows {@code rows[0]} to {@code rows[count - 1]}. The values

@@ -4,6 +4,7 @@ import io.nyala.semantics.EvaluationContext;
 import io.nyala.semantics.interpret.ConstantFolder;
 import io.nyala.semantics.json.JsonKernels;
 import io.nyala.semantics.json.JsonPath;
+import io.nyala.semantics.value.WorkingMemory;
 import io.nyala.semantics.vector.Literals;
 import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.error.ErrorCode;
@@ -244,7 +245,8 @@ final class SharedJsonPaths implements BatchProcessor {
   @Override
   public int filter(VectorBatch batch, int[] selected) {
     if (unshared == null) {
-      try {
+      WorkingMemory memory = WorkingMemory.open(context.cancellation());
+      try (memory) {
         return filterShared(batch, selected);
       } catch (NyalaException e) {
         unshared = createUnsharedOrRethrow(e);
@@ -256,7 +258,8 @@ final class SharedJsonPaths implements BatchProcessor {
   @Override
   public VectorBatch project(VectorBatch batch, int[] selected, int count) {
     if (unshared == null) {
-      try {
+      WorkingMemory memory = WorkingMemory.open(context.cancellation());
+      try (memory) {
         return projectShared(batch, selected, count);
       } catch (NyalaException e) {
         unshared = createUnsharedOrRethrow(e);

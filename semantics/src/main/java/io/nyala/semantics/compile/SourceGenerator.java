@@ -76,6 +76,7 @@ final class SourceGenerator {
 
   private final StringBuilder fieldDeclarations = new StringBuilder();
   private final StringBuilder constructorBody = new StringBuilder();
+  private final StringBuilder unbindBody = new StringBuilder();
   private final StringBuilder helperMethods = new StringBuilder();
   private final TreeMap<Integer, DataType> columnTypesByIndex = new TreeMap<>();
   private final List<Object> literalValues = new ArrayList<>();
@@ -120,6 +121,9 @@ final class SourceGenerator {
             + constructorBody
             + "}\n"
             + bind
+            + "protected void unbind() {\n"
+            + unbindBody
+            + "}\n"
             + main
             + helperMethods;
     return new GeneratedSource(text, inputColumnIndexes, List.copyOf(literalValues));
@@ -195,8 +199,9 @@ final class SourceGenerator {
             "protected void bind(io.nyala.semantics.vector.VectorView[] views, int size) {\n");
 
     for (var column : columnTypesByIndex.entrySet()) {
-      ColumnReadGenerator.of(column.getKey(), column.getValue())
-          .generateBinding(fieldDeclarations, code);
+      ColumnReadGenerator reader = ColumnReadGenerator.of(column.getKey(), column.getValue());
+      reader.generateBinding(fieldDeclarations, code);
+      reader.generateUnbinding(unbindBody);
     }
     return code.append("}\n").toString();
   }
@@ -366,6 +371,9 @@ final class SourceGenerator {
         .append('(')
         .append(constructorArgument)
         .append(");\n");
+    if (type == ByteRange.class) {
+      unbindBody.append(name).append(".setEmpty();\n");
+    }
     return name;
   }
 

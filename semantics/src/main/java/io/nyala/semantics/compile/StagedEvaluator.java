@@ -1,6 +1,8 @@
 package io.nyala.semantics.compile;
 
 import io.nyala.semantics.EvaluationContext;
+import io.nyala.semantics.value.BytesBuilder;
+import io.nyala.semantics.vector.ValueSizeEstimates;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.ErrorKind;
 import io.nyala.spi.error.NyalaException;
@@ -23,6 +25,9 @@ import java.util.List;
  * if a row really needs the failing part.
  */
 final class StagedEvaluator implements ExpressionEvaluator {
+  /** Smaller results of parts are not worth the pass over their rows that measures them. */
+  private static final int MIN_MEASURED_BYTES = 1 << 20;
+
   private final int inputColumnCount;
   private final List<Integer> referencedColumns;
   private final List<ExpressionEvaluator> firstStageParts;
@@ -51,8 +56,14 @@ final class StagedEvaluator implements ExpressionEvaluator {
 
   private VectorBatch withPartResults(VectorBatch batch, int[] rows, int count) {
     Vector[] columns = new Vector[inputColumnCount + firstStageParts.size()];
+    long createdBytes = 0;
     for (int i = 0; i < firstStageParts.size(); i++) {
-      columns[inputColumnCount + i] = firstStageParts.get(i).project(batch, rows, count);
+      Vector part = firstStageParts.get(i).project(batch, rows, count);
+      columns[inputColumnCount + i] = part;
+      if (part.retainedBytes() >= MIN_MEASURED_BYTES) {
+        createdBytes += ValueSizeEstimates.ownedBytes(part);
+        BytesBuilder.checkGroupSize(createdBytes);
+      }
     }
     for (int column : referencedColumns) {
       columns[column] =

@@ -97,24 +97,32 @@ final class KernelInvoker {
   Vector invoke(List<Vector> arguments, int size) {
     VectorView[] views = arguments.stream().map(VectorView::of).toArray(VectorView[]::new);
     FlatVectorBuilder target = new FlatVectorBuilder(resultType, size);
-    for (int row = 0; row < size; row++) {
-      context.cancellation().check();
-      if (!kernel.nullAware() && hasNullArgument(views, row)) {
-        target.setNull(row);
-      } else {
-        loadArguments(views, row);
-        callAndStoreResult(target, row);
+    try {
+      for (int row = 0; row < size; row++) {
+        context.cancellation().check();
+        if (!kernel.nullAware() && hasNullArgument(views, row)) {
+          target.setNull(row);
+        } else {
+          loadArguments(views, row);
+          callAndStoreResult(target, row);
+        }
       }
+    } finally {
+      releaseTexts();
     }
-    clearTextArguments();
     return target.build();
   }
 
   /**
-   * Clears the string arguments of the last row. Each argument refers to the byte array of a whole
-   * column, and would keep that array in memory after the batch is done.
+   * Clears the strings of the last row. Each refers to a large buffer or to the byte array of a
+   * whole column, and would keep that array in memory after the batch is done.
    */
-  private void clearTextArguments() {
+  private void releaseTexts() {
+    if (resultHolder instanceof BytesBuilder buffer) {
+      buffer.releaseIfLarge();
+    } else if (resultHolder instanceof ByteRange text) {
+      text.setEmpty();
+    }
     for (int i = 0; i < parameterValues.length; i++) {
       if (kernel.parameterRoles().get(i) != Role.ARGUMENT) {
         continue;

@@ -1,6 +1,7 @@
 package io.nyala.semantics.split;
 
 import io.nyala.semantics.value.BytesBuilder;
+import io.nyala.semantics.value.WorkingMemory;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.Arrays;
@@ -54,6 +55,7 @@ final class TextParts {
       throw BytesBuilder.groupTooLargeError();
     }
     int capacity = Math.min(MAX_PARTS, 2 * size);
+    WorkingMemory.awaitRoom(2L * Integer.BYTES * (capacity - size));
     starts = Arrays.copyOf(starts, capacity);
     lengths = Arrays.copyOf(lengths, capacity);
     if (nulls != null) {

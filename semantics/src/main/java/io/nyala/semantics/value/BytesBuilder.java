@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class BytesBuilder {
   /**
    * Maximum size in bytes of one builder. The limit is 1/64 of the heap, but at least 32 MiB and at
-   * most 256 MiB. The limit protects the heap even if all threads evaluate expressions that create
-   * huge strings at the same time.
+   * most 256 MiB. {@link WorkingMemory} limits how many threads build such strings at a time.
    */
   public static final int MAX_BYTES =
       (int) Math.max(32L << 20, Math.min(256L << 20, Runtime.getRuntime().maxMemory() >> 6));
@@ -30,35 +29,27 @@ public final class BytesBuilder {
 
   private static final int INITIAL_CAPACITY = 64;
 
+  /** A builder or group that has grown by more bytes does not keep them for the next batch. */
+  private static final int MAX_RETAINED_BYTES = 1 << 20;
+
   /**
    * A set of builders whose total size is limited by {@link #MAX_GROUP_BYTES}. The builders hold
    * the intermediate strings of the same computation. Not thread-safe.
    */
   public static final class Group {
-    /**
-     * If the total growth of the group's builders exceeds this number of bytes, the builders'
-     * arrays are released before the next batch.
-     */
-    private static final int MAX_RETAINED_BYTES = 1 << 20;
-
     private final List<BytesBuilder> builders = new ArrayList<>();
     private long allocatedBytes;
 
     /** Releases the arrays of the builders if they have grown too much. Call it between batches. */
     public void releaseIfLarge() {
       if (allocatedBytes > MAX_RETAINED_BYTES) {
-        for (BytesBuilder builder : builders) {
-          builder.data = new byte[INITIAL_CAPACITY];
-          builder.size = 0;
-        }
+        builders.forEach(BytesBuilder::release);
         allocatedBytes = 0;
       }
     }
 
     private void accountForGrowth(long more) {
-      if (allocatedBytes + more > MAX_GROUP_BYTES) {
-        throw groupTooLargeError();
-      }
+      checkGroupSize(allocatedBytes + more);
       allocatedBytes += more;
     }
   }
@@ -94,6 +85,25 @@ public final class BytesBuilder {
             + " exceed the total limit of "
             + MAX_GROUP_BYTES
             + " bytes. Shorten the values");
+  }
+
+  /** Throws {@link #groupTooLargeError} if values of this total size exceed the limit. */
+  public static void checkGroupSize(long bytes) {
+    if (bytes > MAX_GROUP_BYTES) {
+      throw groupTooLargeError();
+    }
+  }
+
+  /** Releases the array if it has grown too much. Call it between batches. */
+  public void releaseIfLarge() {
+    if (data.length > MAX_RETAINED_BYTES) {
+      release();
+    }
+  }
+
+  private void release() {
+    data = new byte[INITIAL_CAPACITY];
+    size = 0;
   }
 
   public void reset() {
@@ -144,6 +154,7 @@ public final class BytesBuilder {
     if (group != null) {
       group.accountForGrowth(capacity - data.length);
     }
+    WorkingMemory.awaitRoom(capacity - data.length);
     data = Arrays.copyOf(data, (int) capacity);
   }
 

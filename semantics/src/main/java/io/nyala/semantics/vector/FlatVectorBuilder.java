@@ -4,6 +4,7 @@ import io.nyala.semantics.value.ByteRange;
 import io.nyala.semantics.value.BytesBuilder;
 import io.nyala.semantics.value.Int128;
 import io.nyala.semantics.value.TimestampHolder;
+import io.nyala.semantics.value.WorkingMemory;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.PhysicalKind;
@@ -141,6 +142,7 @@ public final class FlatVectorBuilder {
       if (addedPositions <= 0) {
         throw BytesBuilder.groupTooLargeError();
       }
+      WorkingMemory.awaitRoom((long) addedPositions * bytesPerPosition());
       growthCounter.bytes += (long) addedPositions * bytesPerPosition();
       resizeArrays(capacity + addedPositions);
     }

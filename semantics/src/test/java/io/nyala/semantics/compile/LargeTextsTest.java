@@ -15,12 +15,21 @@ import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.VectorBatch;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,6 +97,20 @@ class LargeTextsTest {
     assertThat(last(processor, lengths(2))).isEqualTo("00");
   }
 
+  /** The third text is the last that is built, so the error of the fourth does not occur. */
+  @Test
+  void columnsThatShareWorkCountTogetherBeforeTheyAreCompiled() {
+    Map<String, Expression> columns = Map.of("n", new ColumnReference(0, DataType.INT));
+    List<Expression> texts =
+        Stream.of("'a'", "'b'", "'c'", "'too long'")
+            .map(text -> ExpressionParser.parse("repeat(" + text + ", abs(n))", columns))
+            .toList();
+    BatchProcessor processor =
+        ExpressionCompiler.compilingAfter(1000).createProcessor(Optional.empty(), texts, CONTEXT);
+    assertThatThrownBy(() -> last(processor, lengths(BytesBuilder.MAX_BYTES * 3L / 4)))
+        .hasMessageContaining("texts that expressions create");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void conditionsGuardAgainstThem(boolean compiled) {
@@ -112,6 +135,64 @@ class LargeTextsTest {
 
   private static VectorBatch texts(int rows, String text) {
     return new VectorBatch(rows, Literals.toVector(new Literal(DataType.STRING, text), rows));
+  }
+
+  /** An operator that waits for its turn has reserved nothing for its expressions. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "true  | repeat(t, 2)",
+        "false | repeat(t, 2)",
+        "true  | substr(if(length(t) > 0, upper(t), t), 2)",
+        "false | substr(if(length(t) > 0, upper(t), t), 2)",
+      })
+  void noLargeTextOutlivesItsBatch(boolean compiled, String text) throws Exception {
+    ExpressionCompiler compiler =
+        compiled ? ExpressionCompiler.compiling() : ExpressionCompiler.interpreting();
+    BatchProcessor processor =
+        compiler.createProcessor(
+            Optional.empty(),
+            List.of(
+                ExpressionParser.parse(text, Map.of("t", new ColumnReference(0, DataType.STRING)))),
+            CONTEXT);
+    int length = 2 << 20;
+    assertThat(last(processor, texts(1, "a".repeat(length))).length()).isGreaterThan(length / 2);
+    assertThat(reachableBytes(processor, Collections.newSetFromMap(new IdentityHashMap<>())))
+        .isLessThan(length);
+  }
+
+  /** Adds up the byte arrays that an object reaches through collections and Nyala's classes. */
+  private static long reachableBytes(@Nullable Object object, Set<Object> seen) throws Exception {
+    if (object == null || !seen.add(object)) {
+      return 0;
+    }
+    if (object instanceof byte[] array) {
+      return array.length;
+    }
+    List<@Nullable Object> children = new ArrayList<>();
+    if (object instanceof Object[] array) {
+      Collections.addAll(children, array);
+    } else if (object instanceof Collection<?> collection) {
+      children.addAll(collection);
+    } else if (object instanceof Map<?, ?> map) {
+      children.addAll(map.values());
+    }
+    for (Class<?> type = object.getClass();
+        type.getName().startsWith("io.nyala.");
+        type = type.getSuperclass()) {
+      for (Field field : type.getDeclaredFields()) {
+        if (!Modifier.isStatic(field.getModifiers())) {
+          field.setAccessible(true);
+          children.add(field.get(object));
+        }
+      }
+    }
+    long bytes = 0;
+    for (Object child : children) {
+      bytes += reachableBytes(child, seen);
+    }
+    return bytes;
   }
 
   /** The condition of a join cannot be evaluated again with fewer rows. */

@@ -5,6 +5,9 @@ import io.nyala.engine.expression.ColumnEvaluator;
 import io.nyala.engine.runtimefilter.RuntimeRowFilter;
 import io.nyala.semantics.EvaluationContext;
 import io.nyala.semantics.interpret.Interpreter;
+import io.nyala.semantics.value.BytesBuilder;
+import io.nyala.semantics.value.WorkingMemory;
+import io.nyala.semantics.vector.ValueSizeEstimates;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.expression.Expression.Form;
 import io.nyala.spi.expression.Expression.Special;
@@ -34,14 +37,26 @@ public final class InterpretedExpressions implements ProcessorFactory {
         conjuncts(filter).stream().map(e -> createInterpreter(e, context)).toList();
     List<Interpreter> columns =
         projections.stream().map(e -> createInterpreter(e, context)).toList();
-    return (batch, runtimeRowFilter) ->
-        project(applyRuntimeFilters(filter(batch, conjuncts), runtimeRowFilter), columns);
+    return (batch, runtimeRowFilter) -> {
+      WorkingMemory memory = WorkingMemory.open(cancellation);
+      try (memory) {
+        return project(
+            applyRuntimeFilters(filter(batch, conjuncts), runtimeRowFilter), columns, projections);
+      }
+    };
   }
 
   @Override
   public ColumnEvaluator createEvaluator(
       Expression expression, QueryConstants constants, CancellationToken cancellation) {
-    return createInterpreter(expression, EvaluationContext.of(constants, cancellation))::evaluate;
+    Interpreter interpreter =
+        createInterpreter(expression, EvaluationContext.of(constants, cancellation));
+    return batch -> {
+      WorkingMemory memory = WorkingMemory.open(cancellation);
+      try (memory) {
+        return interpreter.evaluate(batch);
+      }
+    };
   }
 
   private static Interpreter createInterpreter(Expression expression, EvaluationContext context) {
@@ -91,13 +106,19 @@ public final class InterpretedExpressions implements ProcessorFactory {
     return count == positions.length ? rows : Selection.selectRowsLazily(rows, positions, count);
   }
 
-  private static VectorBatch project(VectorBatch rows, List<Interpreter> columns) {
+  private static VectorBatch project(
+      VectorBatch rows, List<Interpreter> columns, List<Expression> projections) {
     if (rows.size() == 0) {
       return new VectorBatch(0);
     }
     Vector[] output = new Vector[columns.size()];
+    long createdBytes = 0;
     for (int i = 0; i < output.length; i++) {
       output[i] = columns.get(i).evaluate(rows);
+      if (!projections.get(i).children().isEmpty()) {
+        createdBytes += ValueSizeEstimates.ownedBytes(output[i]);
+        BytesBuilder.checkGroupSize(createdBytes);
+      }
     }
     return Selection.loadAllColumns(new VectorBatch(rows.size(), output));
   }

@@ -30,7 +30,7 @@ final class HeaviestQueriesTest {
     List<String> lines =
         new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
             .lines()
-            .filter(line -> line.matches("(answer|after|beside): .*"))
+            .filter(line -> line.matches("(answer|after|beside): .*|.*OutOfMemoryError.*"))
             .toList();
     assertThat(process.waitFor()).as(String.join("\n", lines)).isZero();
     assertThat(lines).hasSize(2 * HeaviestQueries.QUERIES.size() + 1);
