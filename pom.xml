@@ -175,7 +175,6 @@
     <datasketches.version>6.2.0</datasketches.version>
     <duckdb.version>2.0.0.1</duckdb.version>
     <asm.version>9.11.1</asm.version>
-    <jmh.version>1.37</jmh.version>
     <!-- peers of the side-by-side run; never on a class path of ours -->
     <spark.version>4.3.0</spark.version>
     <!-- the last Spark for which Iceberg has a runtime -->
@@ -505,8 +504,6 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>${asm.version}</version></dependency>
-      <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
-      <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 

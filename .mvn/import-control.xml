@@ -40,7 +40,6 @@
     </subpackage>
   </subpackage>
   <subpackage name="sandbox.hdfs"><allow class="org.apache.hadoop.hdfs.HdfsConfiguration"/></subpackage>
-  <subpackage name="benchmarks.costs"><allow class="org.apache.hadoop.hdfs.protocol.ClientProtocol"/></subpackage>
   <subpackage name="security">
     <disallow pkg="org.apache.calcite"/>
     <disallow pkg="io.netty"/>

@@ -1,6 +1,6 @@
-# Sourced by run and kernels: finds Java, builds what is out of date, sets java, top and class_path.
+# Sourced by the scripts that need this module: finds Java, builds what is out of date, sets java, top and class_path.
 top=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
-fail() { echo "benchmarks/$(basename "$0"): $*" >&2; exit 1; }
+fail() { echo "$(basename "$0"): $*" >&2; exit 1; }
 
 # Coordinators and executors are measured with the options in conf/jvm alone.
 unset NYALA_SANDBOX_JAVA_OPTIONS

@@ -1,7 +1,6 @@
 import io.nyala.benchmarks.peer.QueryLoop;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -20,6 +19,7 @@ public final class SparkProcess {
         SparkSession.builder()
             .master("local[" + threads + "]")
             .appName("side by side")
+            .config("spark.driver.host", "localhost")
             .config("spark.ui.enabled", "false")
             .config("spark.sql.warehouse.dir", arguments[2])
             .config("spark.local.dir", arguments[2])
@@ -36,11 +36,7 @@ public final class SparkProcess {
       }
       QueryLoop.serve(
           (sql, rows) -> {
-            List<Row> result = List.of();
-            for (String statement : sql.split(";\n")) {
-              result = spark.sql(statement).collectAsList();
-            }
-            for (Row row : result) {
+            for (Row row : spark.sql(sql).collectAsList()) {
               Object[] values = new Object[row.size()];
               for (int i = 0; i < values.length; i++) {
                 values[i] = row.get(i);

@@ -35,8 +35,7 @@ final class HiveJdbcConnections {
             .newInstance();
   }
 
-  /** Connects with the credentials in the URL. */
-  Connection connect(String url) throws SQLException {
+  private Connection connect(String url) throws SQLException {
     Thread thread = Thread.currentThread();
     ClassLoader previous = thread.getContextClassLoader();
     // Hadoop's configuration loads classes with the context class loader.

@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.nyala.benchmarks.fetch.RowFetchMeasurement.Result;
+import io.nyala.benchmarks.figures.FigureRow;
+import io.nyala.benchmarks.figures.FigureTable;
 import io.nyala.benchmarks.machine.ProcessCpu;
 import io.nyala.benchmarks.machine.ProcessCpu.JvmThreadGroup;
+import io.nyala.benchmarks.sidebyside.RoundLimit;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.TicketCaches;
@@ -21,25 +24,24 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Measures the CPU time in which {@code lineitem} reaches a pandas DataFrame, through Flight SQL
- * and through impyla. Each client is a Python process that connects anew for each fetch.
+ * Measures the CPU time in which a table reaches a pandas DataFrame, through Flight SQL and through
+ * impyla. Each client is a Python process that connects anew for each fetch.
  *
  * @param duration the minimum CPU time of a round. Rounds are repeated until the JIT compilers of
- *     the servers are nearly idle, and the last round counts
+ *     the servers are nearly idle or a limit is reached, and the last round counts
  */
 record PandasMeasurement(Sandbox sandbox, List<Long> serverProcesses, Duration duration) {
-  private static final String QUERY = "SELECT * FROM tpch.lineitem";
-
-  private static final int MAX_ROUNDS = 10;
+  private static final RoundLimit ROUND_LIMIT = new RoundLimit(10, 20);
   private static final double SETTLED_JIT_SHARE = 0.15;
 
   /** The cost of a round, and the part of the servers' cost that the JIT compilers took. */
   private record Round(Result cost, double jitShare) {}
 
-  private record ClientResult(Result cost, String digest) {}
+  private record ClientResult(Result cost, String digest, String versions) {}
 
-  /** Returns the report as Markdown. Fails unless both clients get the same rows. */
-  String compare(Path flightPython, Path impylaPython) throws IOException, InterruptedException {
+  /** Returns the figures. Fails unless both clients get the same rows. */
+  List<FigureRow> compare(Path flightPython, Path impylaPython)
+      throws IOException, InterruptedException {
     Path ticket =
         TicketCaches.refresh(sandbox.layout(), sandbox.ports(), SandboxPrincipals.ADMINISTRATOR);
     Map<String, String> kerberos =
@@ -54,15 +56,14 @@ record PandasMeasurement(Sandbox sandbox, List<Long> serverProcesses, Duration d
     if (!flight.digest.equals(impyla.digest) || flight.cost.rows() != impyla.cost.rows()) {
       throw new IOException("Flight SQL and impyla returned different rows");
     }
-    return "`%s` as a DataFrame, after a warm-up. Both clients got the same rows.%n%n"
-            .formatted(QUERY)
-        + RowFetchMeasurement.TABLE_HEADER
-        + flight.cost.toTableRow("pyarrow.flight, with TLS")
-        + impyla.cost.toTableRow("impyla, unencrypted")
-        + String.format(
-            Locale.ROOT,
-            "%nFlight SQL takes %.3f of impyla's CPU time, servers and client together.%n",
-            impyla.cost.rowsPerCpuSecond() / flight.cost.rowsPerCpuSecond());
+    return List.of(
+        FigureRow.of(FigureTable.SETUP, "Python", flight.versions + "; " + impyla.versions),
+        flight.cost.toRow("pandas, Flight SQL with TLS"),
+        impyla.cost.toRow("pandas, impyla without encryption"),
+        FigureRow.of(
+            FigureTable.CHART,
+            "Fetching into pandas, Flight SQL ÷ impyla",
+            impyla.cost.rowsPerCpuSecond() / flight.cost.rowsPerCpuSecond()));
   }
 
   private String requestToken() throws IOException, InterruptedException {
@@ -86,11 +87,13 @@ record PandasMeasurement(Sandbox sandbox, List<Long> serverProcesses, Duration d
       Path python, String client, String portName, Map<String, String> environment)
       throws IOException {
     String port = Integer.toString(sandbox.ports().get(portName));
-    Process process = start(environment, python.toString(), "-c", script(), client, port, QUERY);
+    Process process =
+        start(environment, python.toString(), "-c", script(), client, port, FetchRates.QUERY);
     try (Writer requests = process.outputWriter(UTF_8);
         BufferedReader answers = process.inputReader(UTF_8)) {
       Round round;
       int rounds = 0;
+      long begin = System.nanoTime();
       do {
         round = measureRound(List.of(process.pid()), requests, answers);
         rounds++;
@@ -101,8 +104,11 @@ record PandasMeasurement(Sandbox sandbox, List<Long> serverProcesses, Duration d
             rounds,
             1e6 / round.cost.rowsPerCpuSecond(),
             100 * round.jitShare);
-      } while (rounds < 2 || (round.jitShare > SETTLED_JIT_SHARE && rounds < MAX_ROUNDS));
-      return new ClientResult(round.cost, ask("digest", requests, answers));
+      } while (rounds < 2
+          || (round.jitShare > SETTLED_JIT_SHARE
+              && ROUND_LIMIT.allowsAnother(rounds, System.nanoTime() - begin)));
+      return new ClientResult(
+          round.cost, ask("digest", requests, answers), ask("versions", requests, answers));
     } finally {
       process.destroy();
     }

@@ -1,14 +1,15 @@
 package io.nyala.benchmarks.fetch;
 
+import io.nyala.benchmarks.figures.FigureRow;
+import io.nyala.benchmarks.figures.FigureTable;
 import io.nyala.benchmarks.machine.ProcessCpu;
-import io.nyala.benchmarks.sidebyside.Connector;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,24 +18,18 @@ import java.util.concurrent.TimeUnit;
  * in this process.
  */
 final class RowFetchMeasurement {
-  /** The header of the Markdown table. */
-  static final String TABLE_HEADER =
-      "| | rows | rows per CPU second | driver CPU µs per row | engine CPU µs per row |\n"
-          + "|---|---:|---:|---:|---:|\n";
-
   /** The cost of fetching a result with {@code rows} rows. */
   record Result(long rows, double driverNanosPerRow, double engineNanosPerRow) {
     double rowsPerCpuSecond() {
       return 1e9 / (driverNanosPerRow + engineNanosPerRow);
     }
 
-    String toTableRow(String label) {
-      return String.format(
-          Locale.ROOT,
-          "| %s | %d | %.0f | %.2f | %.2f |%n",
-          label,
+    FigureRow toRow(String client) {
+      return FigureRow.of(
+          FigureTable.FETCHING,
+          client,
           rows,
-          rowsPerCpuSecond(),
+          rowsPerCpuSecond() / 1e6,
           driverNanosPerRow / 1e3,
           engineNanosPerRow / 1e3);
     }
@@ -49,11 +44,11 @@ final class RowFetchMeasurement {
   /**
    * Creates a measurement.
    *
-   * @param seconds duration of the warm-up, and minimum duration of the measurement
+   * @param duration duration of the warm-up, and minimum duration of the measurement
    * @param timeoutSeconds maximum duration of one fetch
    */
-  RowFetchMeasurement(int seconds, int timeoutSeconds) {
-    this.durationNanos = TimeUnit.SECONDS.toNanos(seconds);
+  RowFetchMeasurement(Duration duration, int timeoutSeconds) {
+    this.durationNanos = duration.toNanos();
     this.timeoutSeconds = timeoutSeconds;
   }
 

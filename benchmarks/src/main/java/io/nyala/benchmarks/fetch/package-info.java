@@ -1,6 +1,6 @@
 /**
- * Measures the fetching of large results through JDBC. {@link io.nyala.benchmarks.fetch.FetchRates}
- * is the command. The engines are in {@code sidebyside}.
+ * Measures the fetching of large results through JDBC and into pandas. Read {@link
+ * io.nyala.benchmarks.fetch.FetchRates} first.
  */
 @NullMarked
 package io.nyala.benchmarks.fetch;

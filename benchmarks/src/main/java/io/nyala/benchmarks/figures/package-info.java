@@ -1,6 +1,6 @@
 /**
- * Declares the performance targets, and stores the figures that the benchmarks measure for them.
- * Nothing here runs an engine. Read {@link io.nyala.benchmarks.figures.PerformanceTarget} first.
+ * The figures that measurements return, and their files in the work directory. The layout of the
+ * page is in {@code results}. Read {@link io.nyala.benchmarks.figures.FigureRow} first.
  */
 @NullMarked
 package io.nyala.benchmarks.figures;

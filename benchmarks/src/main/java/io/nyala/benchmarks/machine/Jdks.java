@@ -45,7 +45,7 @@ public final class Jdks {
   }
 
   /** Reads the major version from the file {@code release} of a JDK; 0 if there is no such file. */
-  private static int majorVersion(Path home) throws IOException {
+  public static int majorVersion(Path home) throws IOException {
     Path release = home.resolve("release");
     if (Files.notExists(release)) {
       return 0;

@@ -13,13 +13,6 @@ import java.util.stream.Stream;
 public final class Machine {
   private Machine() {}
 
-  /** Returns one line with the processors, memory, operating system, JDK and load average. */
-  public static String describe() throws IOException {
-    return describeHardware()
-        + ", load average at the end "
-        + Files.readString(Path.of("/proc/loadavg")).split(" ")[0];
-  }
-
   /** Returns one line with the processors, memory, operating system and JDK. */
   public static String describeHardware() throws IOException {
     return String.format(
@@ -50,13 +43,22 @@ public final class Machine {
 
   /**
    * Returns the commit of the source tree. If tracked files have uncommitted changes, a plus sign
-   * and a hash of the changes follow. Markdown files do not count, because the benchmarks write
-   * their reports to such a file.
+   * and a hash of the changes follow. Markdown files and the chart do not count, because the
+   * benchmarks write them.
    */
   public static String describeCommit(Path sourceRoot) {
     try {
       String commit = runGit(sourceRoot, "describe", "--always");
-      String changes = runGit(sourceRoot, "diff", "--no-ext-diff", "HEAD", "--", ".", ":!*.md");
+      String changes =
+          runGit(
+              sourceRoot,
+              "diff",
+              "--no-ext-diff",
+              "HEAD",
+              "--",
+              ".",
+              ":!*.md",
+              ":!benchmarks/results.svg");
       return changes.isEmpty() ? commit : commit + "+" + Integer.toHexString(changes.hashCode());
     } catch (IOException e) {
       return "unknown";

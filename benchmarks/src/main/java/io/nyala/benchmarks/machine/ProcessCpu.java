@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 public final class ProcessCpu {
   private static final long NANOS_PER_TICK = 10_000_000;
 
+  /** The shortest CPU time that can be measured. */
+  public static final double RESOLUTION_SECONDS = NANOS_PER_TICK / 1e9;
+
   // Indexes in /proc/<pid>/stat, counted from the first field after the command name.
   private static final int USER_TIME_FIELD = 11;
 

@@ -19,31 +19,14 @@ import java.util.Map;
  */
 public record BenchmarkQuery(String name, String text, Path file) {
   /**
-   * Returns the selected queries of a suite in order, and writes the SQL of each query to a file in
-   * the given directory. Each dialect has its own files, because engines can alternate.
-   *
-   * @param selectedNames names of the queries to return; empty for all
+   * Returns the queries of a suite in order, and writes the SQL of each query to a file in the
+   * given directory. Each dialect has its own files, because engines can alternate.
    */
-  public static List<BenchmarkQuery> load(
-      Suite suite, QueryDialect dialect, Path directory, List<String> selectedNames)
+  public static List<BenchmarkQuery> load(Suite suite, QueryDialect dialect, Path directory)
       throws IOException {
     Files.createDirectories(directory);
     Map<String, String> texts = suite.queries(dialect);
-    for (String name : selectedNames) {
-      if (!texts.containsKey(name)) {
-        throw new IllegalArgumentException(
-            "The suite "
-                + suite.name()
-                + " has no query '"
-                + name
-                + "'. Use one of "
-                + texts.keySet());
-      }
-    }
     List<BenchmarkQuery> queries = new ArrayList<>();
-    if (!selectedNames.isEmpty()) {
-      texts.keySet().removeIf(name -> !selectedNames.contains(name.replaceAll("[.].*", "")));
-    }
     texts.replaceAll(
         (name, text) -> text.replace(FileSuite.FILES, filesDirectory(directory).toString()));
     for (Map.Entry<String, String> query : texts.entrySet()) {
@@ -52,12 +35,6 @@ public record BenchmarkQuery(String name, String text, Path file) {
       queries.add(new BenchmarkQuery(query.getKey(), query.getValue(), file));
     }
     return queries;
-  }
-
-  /** Returns the selected queries of TPC-H; see {@link #load}. */
-  public static List<BenchmarkQuery> loadTpchQueries(Path directory, List<String> selectedNames)
-      throws IOException {
-    return load(Suite.TPCH, QueryDialect.HIVE, directory, selectedNames);
   }
 
   /**

@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.Map;
+import java.time.Duration;
 import java.util.Properties;
 
 /**
@@ -18,23 +18,13 @@ import java.util.Properties;
  * @param directory work directory for data, logs and the downloaded engines
  * @param suite the tables and queries
  * @param scale the scale factor of the suite
- * @param threads number of threads of each engine
- * @param heapSize heap size of each engine that runs in a JVM, in the syntax of {@code -Xmx}
- * @param executorSettings additional configuration properties for Nyala's executor
- * @param sessionSettings properties that are set with SET in the session that sends the queries to
- *     Nyala
  * @param versions version of each engine, by the engine's name
  */
 public record BenchmarkSettings(
-    Path sourceRoot,
-    Path directory,
-    Suite suite,
-    double scale,
-    int threads,
-    String heapSize,
-    Map<String, String> executorSettings,
-    Map<String, String> sessionSettings,
-    Properties versions) {
+    Path sourceRoot, Path directory, Suite suite, double scale, Properties versions) {
+  /** The heap of Nyala's executor, of Trino and of Spark. */
+  static final String HEAP = "4g";
+
   public static Properties readVersions() throws IOException {
     Properties versions = new Properties();
     try (InputStream in =
@@ -48,17 +38,23 @@ public record BenchmarkSettings(
     return versions;
   }
 
-  BenchmarkSettings withScale(double otherScale) {
-    return new BenchmarkSettings(
-        sourceRoot,
-        directory,
-        suite,
-        otherScale,
-        threads,
-        heapSize,
-        executorSettings,
-        sessionSettings,
-        versions);
+  BenchmarkSettings withSuite(Suite other) {
+    return new BenchmarkSettings(sourceRoot, directory, other, scale, versions);
+  }
+
+  /** Returns the threads of each engine: one for each processor, as Nyala has by default. */
+  int threads() {
+    return Runtime.getRuntime().availableProcessors();
+  }
+
+  /** Returns whether the run only tries the benchmarks out, with short or no warm-ups. */
+  public boolean isTrial() {
+    return scale < 1;
+  }
+
+  /** Returns the duration of a phase, which a trial shortens. */
+  public Duration duration(int seconds) {
+    return Duration.ofSeconds(isTrial() ? 1 : seconds);
   }
 
   public String version(String engineName) {
@@ -84,13 +80,6 @@ public record BenchmarkSettings(
     Path location = BenchmarkQuery.filesDirectory(dataDirectory("queries"));
     files.writeMissingFiles(scale, location);
     return location;
-  }
-
-  /** Describes the files that an engine reads, given those into which it loads tables. */
-  String describeFiles(String loadedFiles) {
-    return suite instanceof FileSuite
-        ? "the files that DuckDB wrote, without statistics"
-        : loadedFiles;
   }
 
   Path logFile(String name) {

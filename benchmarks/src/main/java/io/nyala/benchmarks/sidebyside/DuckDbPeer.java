@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * native tables or Parquet (zstd) files that it wrote itself.
  */
 public final class DuckDbPeer implements PeerEngine {
+  static final String NAME = "DuckDB";
+
   private final BenchmarkSettings settings;
   private final boolean usesNativeTables;
   private @Nullable PeerProcess process;
@@ -32,19 +34,12 @@ public final class DuckDbPeer implements PeerEngine {
 
   @Override
   public String name() {
-    return usesNativeTables ? "duckdb-native" : "duckdb";
+    return NAME;
   }
 
   @Override
   public String description() {
-    return "DuckDB "
-        + settings.version("duckdb")
-        + ", JDBC, "
-        + settings.threads()
-        + " threads, "
-        + (usesNativeTables
-            ? "native tables"
-            : settings.describeFiles("Parquet (zstd) files written by DuckDB"));
+    return "%s through JDBC, %d threads".formatted(settings.version("duckdb"), settings.threads());
   }
 
   @Override
@@ -53,17 +48,24 @@ public final class DuckDbPeer implements PeerEngine {
   }
 
   @Override
-  public void start() throws SQLException, IOException {
-    Path database = settings.dataDirectory(usesNativeTables ? "duckdb-native.db" : "duckdb.db");
-    if (Files.notExists(database)) {
-      createDatabase(database);
+  public void prepare() throws SQLException, IOException {
+    if (Files.notExists(database())) {
+      createDatabase(database());
     }
+  }
+
+  private Path database() {
+    return settings.dataDirectory(usesNativeTables ? "duckdb-native.db" : "duckdb.db");
+  }
+
+  @Override
+  public void start() throws IOException {
     List<String> command = new ArrayList<>();
     command.add(BenchmarkSettings.javaCommand().toString());
     command.addAll(List.of("-XX:+UseSerialGC", "-Xmx1g", "-cp"));
     command.add(System.getProperty("java.class.path"));
     command.add(JdbcProcess.class.getName());
-    command.add("jdbc:duckdb:" + database);
+    command.add("jdbc:duckdb:" + database());
     PeerProcess started = new PeerProcess(command, settings, settings.logFile(name()));
     process = started;
     Path setup = settings.directory().resolve("duckdb-setup.sql");

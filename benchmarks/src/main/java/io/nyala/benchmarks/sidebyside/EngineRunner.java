@@ -17,52 +17,59 @@ final class EngineRunner {
     List<BenchmarkQuery> load(QueryDialect dialect) throws IOException;
   }
 
+  /**
+   * An engine with its rounds.
+   *
+   * @param warmUp includes the first round, whose answers are checked
+   * @param measurement its time counts from the first measured round of any engine
+   */
+  record Entrant(PeerEngine engine, RoundLimit warmUp, RoundLimit measurement) {}
+
   private interface Step {
     void run() throws Exception;
   }
 
   private final BenchmarkSettings settings;
   private final QueryLoader queries;
-  private final RoundLimit warmUpLimit;
-  private final RoundLimit measurementLimit;
   private final Map<String, String> skipReasonByEngine = new LinkedHashMap<>();
   private final List<PeerResult> results = new ArrayList<>();
   private boolean hasEngineFailed;
 
-  EngineRunner(
-      BenchmarkSettings settings,
-      QueryLoader queries,
-      RoundLimit warmUpLimit,
-      RoundLimit measurementLimit) {
+  EngineRunner(BenchmarkSettings settings, QueryLoader queries) {
     this.settings = settings;
     this.queries = queries;
-    this.warmUpLimit = warmUpLimit;
-    this.measurementLimit = measurementLimit;
   }
 
   /**
    * Warms up each engine, and then alternates their measured rounds. A change in the machine's
    * speed thus affects all of them. Each measured time is also written to {@code csvWriter}.
    */
-  void measure(List<PeerEngine> engines, Writer csvWriter) throws InterruptedException {
-    Map<PeerEngine, QueryRounds> running = new LinkedHashMap<>();
+  void measure(List<Entrant> entrants, Writer csvWriter) throws InterruptedException {
+    Map<Entrant, QueryRounds> running = new LinkedHashMap<>();
     try {
-      for (PeerEngine engine : engines) {
-        runOrSkipEngine(engine, () -> running.put(engine, startAndWarmUp(engine, csvWriter)));
+      for (Entrant entrant : entrants) {
+        runOrSkipEngine(
+            entrant.engine, () -> running.put(entrant, startAndWarmUp(entrant, csvWriter)));
       }
       long begin = System.nanoTime();
-      for (int i = 0; measurementLimit.allowsAnother(i, System.nanoTime() - begin); i++) {
-        for (PeerEngine engine : engines) {
-          QueryRounds rounds = running.get(engine);
-          if (rounds != null && !runOrSkipEngine(engine, rounds::runMeasuredRound)) {
-            running.remove(engine);
+      List<Entrant> remaining = new ArrayList<>(running.keySet());
+      for (int round = 1; !remaining.isEmpty(); round++) {
+        for (Entrant entrant : remaining) {
+          if (!runOrSkipEngine(entrant.engine, running.get(entrant)::runMeasuredRound)) {
+            running.remove(entrant);
           }
         }
+        int finished = round;
+        long elapsed = System.nanoTime() - begin;
+        remaining.removeIf(
+            entrant ->
+                !running.containsKey(entrant)
+                    || !entrant.measurement.allowsAnother(finished, elapsed));
       }
       running.values().forEach(rounds -> results.add(rounds.result()));
     } finally {
-      for (PeerEngine engine : engines) {
-        runOrSkipEngine(engine, engine::close);
+      for (Entrant entrant : entrants) {
+        runOrSkipEngine(entrant.engine, entrant.engine::close);
       }
     }
   }
@@ -81,17 +88,14 @@ final class EngineRunner {
         || results.stream().anyMatch(result -> result.isNyala() && !result.failures().isEmpty());
   }
 
-  private QueryRounds startAndWarmUp(PeerEngine engine, Writer csvWriter) throws Exception {
+  private QueryRounds startAndWarmUp(Entrant entrant, Writer csvWriter) throws Exception {
+    PeerEngine engine = entrant.engine;
     List<BenchmarkQuery> texts = queries.load(engine.dialect());
     printProgress(engine.name() + ": starting");
     engine.start();
     printProgress(engine.name() + ": " + engine.description());
-    BenchmarkSettings own = engine.effectiveSettings(settings);
-    if (engine instanceof NyalaPeer nyala) {
-      OrcExport.exportIfMissing(own, nyala);
-    }
-    QueryRounds rounds = new QueryRounds(engine, texts, own, csvWriter);
-    rounds.warmUp(warmUpLimit);
+    QueryRounds rounds = new QueryRounds(engine, texts, settings, csvWriter);
+    rounds.warmUp(entrant.warmUp);
     return rounds;
   }
 

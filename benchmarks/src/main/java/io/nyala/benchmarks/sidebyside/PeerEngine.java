@@ -7,23 +7,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the query engines that the benchmark compares (a peer). Call {@code start}, then {@code
- * run} any number of times, then {@code close}.
+ * One of the query engines that the benchmark compares (a peer). Call {@code prepare} and {@code
+ * start}, then {@code run} any number of times, then {@code close}.
  */
 public interface PeerEngine extends AutoCloseable {
-  /** Returns a short name for command-line options and table headers. */
+  /** Returns a short name for progress lines, files and tables. */
   String name();
 
   /**
-   * Returns one line that describes the engine's version, input data and settings. Call this method
-   * after {@link #start}.
+   * Returns one line that describes the engine's version and settings. Call this method after
+   * {@link #start}.
    */
   String description();
-
-  /** Returns the settings of this engine. Its scale factor can differ from that of the run. */
-  default BenchmarkSettings effectiveSettings(BenchmarkSettings runSettings) {
-    return runSettings;
-  }
 
   /** Returns the dialect in which the engine needs its queries. */
   default QueryDialect dialect() {
@@ -31,8 +26,14 @@ public interface PeerEngine extends AutoCloseable {
   }
 
   /**
-   * Starts the engine, and creates its tables unless an earlier run left them in the benchmark's
-   * work directory.
+   * Downloads the engine and creates its tables, unless they are in the work directory.
+   *
+   * @throws UnavailablePeerException if the engine cannot run on this machine
+   */
+  void prepare() throws Exception;
+
+  /**
+   * Starts the prepared engine.
    *
    * @throws UnavailablePeerException if the engine cannot run on this machine
    */
@@ -54,7 +55,7 @@ public interface PeerEngine extends AutoCloseable {
     return List.of();
   }
 
-  /** Stops all processes of the engine and keeps its data. */
+  /** Ends the use of the engine and keeps its data. */
   @Override
   void close() throws IOException;
 }

@@ -4,9 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /** The measurements of one peer, that is, of one engine in the comparison. Not thread-safe. */
 public final class PeerResult {
@@ -36,7 +34,7 @@ public final class PeerResult {
   }
 
   boolean isNyala() {
-    return name.startsWith(NyalaSetup.DEFAULT.engineName());
+    return name.equals(NyalaPeer.NAME);
   }
 
   /** Returns the numbers of warm-up rounds and measured rounds, such as "9+3". */
@@ -50,11 +48,6 @@ public final class PeerResult {
 
   public void add(String query, Measurement run) {
     measuredRuns.computeIfAbsent(query, key -> new ArrayList<>()).add(run);
-  }
-
-  /** Returns the CPU seconds of each query's first (cold) run, summed over all queries. */
-  double firstRunCpuSeconds() {
-    return firstRuns.values().stream().mapToLong(Measurement::cpuNanos).sum() / 1e9;
   }
 
   /** Returns the CPU seconds of a query's first run; NaN if it did not run. */
@@ -108,46 +101,23 @@ public final class PeerResult {
     return failures;
   }
 
-  /**
-   * Returns the median of the measured runs in seconds; null if the query did not run or failed.
-   */
-  public @Nullable Double medianSeconds(String query, ToLongFunction<Measurement> metric) {
-    List<Measurement> runs = measuredRuns.get(query);
-    if (runs == null || runs.isEmpty()) {
-      return null;
-    }
-    long[] sorted = runs.stream().mapToLong(metric).sorted().toArray();
-    int middle = sorted.length / 2;
-    double median =
-        sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2.0;
-    return median / 1e9;
+  /** Returns the queries that have measured runs, in their order. */
+  List<String> measuredQueries() {
+    return List.copyOf(measuredRuns.keySet());
   }
 
-  /**
-   * Returns the geometric mean of the median times of the given queries, in seconds. Times below 10
-   * ms, the resolution of CPU time measurements, are rounded up to 10 ms.
-   */
-  OptionalDouble geometricMeanSeconds(List<String> queries, ToLongFunction<Measurement> metric) {
-    OptionalDouble meanLogarithm =
-        queries.stream()
-            .map(query -> medianSeconds(query, metric))
-            .filter(java.util.Objects::nonNull)
-            .mapToDouble(seconds -> Math.log(Math.max(seconds, 0.01)))
-            .average();
-    return meanLogarithm.isPresent()
-        ? OptionalDouble.of(Math.exp(meanLogarithm.getAsDouble()))
-        : OptionalDouble.empty();
+  /** Returns the median CPU time of one of the {@link #measuredQueries}. */
+  double cpuSeconds(String query) {
+    return medianSeconds(query, Measurement::cpuNanos);
   }
 
-  /**
-   * Returns the sum of the median times of the given queries. A query without a time counts as 0.
-   */
-  public double totalSeconds(List<String> queries, ToLongFunction<Measurement> metric) {
-    double total = 0;
-    for (String query : queries) {
-      Double seconds = medianSeconds(query, metric);
-      total += seconds == null ? 0 : seconds;
-    }
-    return total;
+  /** Returns the median wall time of one of the {@link #measuredQueries}. */
+  double wallSeconds(String query) {
+    return medianSeconds(query, Measurement::wallNanos);
+  }
+
+  private double medianSeconds(String query, ToLongFunction<Measurement> metric) {
+    long[] sorted = measuredRuns.get(query).stream().mapToLong(metric).sorted().toArray();
+    return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2e9;
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Warms up and measures one started engine. A round runs each query once. The answers of the first
  * round are checked, and a query that has failed does not run again.
  */
-final class QueryRounds {
+public final class QueryRounds {
   private final PeerEngine engine;
   private final List<BenchmarkQuery> queries;
   private final BenchmarkSettings settings;
@@ -44,7 +44,7 @@ final class QueryRounds {
     this.result = new PeerResult(engine.name(), engine.description());
   }
 
-  static Path answerFile(BenchmarkSettings settings, String query, String engineName) {
+  private static Path answerFile(BenchmarkSettings settings, String query, String engineName) {
     return settings.dataDirectory("answers").resolve(query + "." + engineName);
   }
 
@@ -149,14 +149,14 @@ final class QueryRounds {
 
   private void checkAnswers() throws IOException {
     for (BenchmarkQuery query : remainingQueries()) {
-      Path expected = answerFile(settings, query.name(), "duckdb");
+      Path expected = answerFile(settings, query.name(), DuckDbPeer.NAME);
       if (Files.notExists(expected)) {
         reportFailure(query, "the result cannot be checked, because the query failed on DuckDB");
         continue;
       }
       Path actual = answerFile(settings, query.name(), engine.name());
       AnswerComparison.difference(AnswerFile.read(actual), AnswerFile.read(expected))
-          .ifPresent(difference -> reportFailure(query, Report.WRONG_ANSWER + difference));
+          .ifPresent(difference -> reportFailure(query, "wrong answer: " + difference));
     }
   }
 
@@ -168,7 +168,7 @@ final class QueryRounds {
     }
   }
 
-  static void printProgress(String line) {
+  public static void printProgress(String line) {
     System.out.println(
         Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().substring(11, 19) + " " + line);
   }

@@ -6,15 +6,9 @@ package io.nyala.benchmarks.sidebyside;
  *
  * @param seconds time after which no further round begins; 0 for no time limit
  */
-record RoundLimit(int rounds, int seconds) {
-  boolean allowsAnother(int finishedRounds, long elapsedNanos) {
+public record RoundLimit(int rounds, int seconds) {
+  public boolean allowsAnother(int finishedRounds, long elapsedNanos) {
     return finishedRounds == 0
         || (finishedRounds < rounds && (seconds == 0 || elapsedNanos / 1e9 < seconds));
-  }
-
-  String describe() {
-    return rounds
-        + (rounds == 1 ? " round" : " rounds")
-        + (seconds == 0 ? "" : ", but no round begins after " + seconds + " s");
   }
 }

@@ -17,13 +17,13 @@ import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.UserGroupInformation;
 
 /** Accesses the HDFS of a sandbox as the superuser of HDFS. */
-public final class SandboxHdfs {
+final class SandboxHdfs {
   private static final FsPermission READABLE_BY_ALL = new FsPermission("755");
 
   private final Configuration conf = new Configuration();
   private final UserGroupInformation superuser;
 
-  public SandboxHdfs(Sandbox sandbox) throws IOException {
+  SandboxHdfs(Sandbox sandbox) throws IOException {
     for (String file : List.of("core-site.xml", "hdfs-site.xml")) {
       conf.addResource(
           new Path(sandbox.layout().clientConfigurationDirectory().resolve(file).toUri()));
@@ -74,7 +74,7 @@ public final class SandboxHdfs {
   }
 
   /** Returns a new HDFS client of the superuser, which the caller must close. */
-  public FileSystem open() throws IOException, InterruptedException {
+  private FileSystem open() throws IOException, InterruptedException {
     return superuser.doAs(
         (PrivilegedExceptionAction<FileSystem>) () -> FileSystem.newInstance(conf));
   }

@@ -1,8 +1,6 @@
 package io.nyala.benchmarks.sidebyside;
 
 import io.nyala.benchmarks.machine.Maven;
-import io.nyala.benchmarks.suite.FileSuite;
-import io.nyala.benchmarks.suite.QueryDialect;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +9,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.hadoop.fs.FileUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,41 +47,31 @@ final class SparkPeer implements PeerEngine {
 
   @Override
   public String name() {
-    return "spark";
+    return "Spark";
   }
 
   @Override
   public String description() {
-    return "Spark "
-        + settings.version("spark")
-        + ", local["
-        + settings.threads()
-        + "], "
-        + settings.heapSize()
-        + " of heap, "
-        + settings.describeFiles("the ORC (zstd) files that Nyala wrote")
-        + ", on the local file system";
+    return "%s, local[%d], %s of heap, %d shuffle partitions, no statistics"
+        .formatted(
+            settings.version("spark"),
+            settings.threads(),
+            BenchmarkSettings.HEAP,
+            2 * settings.threads());
   }
 
   @Override
-  public QueryDialect dialect() {
-    return QueryDialect.SPARK;
+  public void prepare() throws Exception {
+    downloadJarsIfMissing();
   }
 
   @Override
   public void start() throws Exception {
     Path orcDirectory = OrcExport.directory(settings);
-    if (settings.suite() instanceof FileSuite) {
-      Files.createDirectories(orcDirectory);
-    } else if (Files.notExists(orcDirectory)) {
-      throw new UnavailablePeerException(
-          "the ORC files that Nyala exports are missing. Run the benchmark once with --peers"
-              + " nyala");
-    }
     Path jarDirectory = downloadJarsIfMissing();
     List<String> command = new ArrayList<>();
     command.add(BenchmarkSettings.javaCommand().toString());
-    command.add("-Xmx" + settings.heapSize());
+    command.add("-Xmx" + BenchmarkSettings.HEAP);
     for (String opened : OPENED_PACKAGES) {
       command.add("--add-opens=" + opened + "=ALL-UNNAMED");
     }
@@ -100,16 +87,8 @@ final class SparkPeer implements PeerEngine {
         settings.sourceRoot().resolve("benchmarks/peers/spark/SparkProcess.java").toString());
     command.add(orcDirectory.toString());
     command.add(Integer.toString(settings.threads()));
-    // Spark's catalog ends with its process, and it refuses to create a table over old files.
-    Path work = settings.directory().resolve("spark-work");
-    FileUtil.fullyDelete(work.toFile());
-    command.add(Files.createDirectories(work).toString());
-    PeerProcess started = new PeerProcess(command, settings, settings.logFile(name()));
-    process = started;
-    if (settings.suite() instanceof FileSuite suite) {
-      List<String> tables = suite.tableStatements(dialect(), settings.filesOf(suite).toString());
-      started.run(Files.writeString(work.resolve("tables.sql"), String.join(";\n", tables)), null);
-    }
+    command.add(Files.createDirectories(settings.directory().resolve("spark-work")).toString());
+    process = new PeerProcess(command, settings, settings.logFile(name()));
   }
 
   /** Returns the directory with Spark's jars. Downloads them on first use. */

@@ -1,105 +1,109 @@
 package io.nyala.benchmarks.sidebyside;
 
-import io.nyala.benchmarks.figures.PerformanceTarget;
-import io.nyala.benchmarks.figures.TargetFigure;
-import io.nyala.benchmarks.suite.Suite;
+import io.nyala.benchmarks.figures.FigureRow;
+import io.nyala.benchmarks.figures.FigureTable;
+import io.nyala.benchmarks.machine.ProcessCpu;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.function.ToLongFunction;
+import java.util.function.ToDoubleBiFunction;
+import java.util.function.ToDoubleFunction;
 
-/** Calculates the figures of the performance targets from a run of all queries of a suite. */
+/** Turns the measurements of a suite into rows of the page. */
 final class SuiteFigures {
-  /** The share of the queries that another engine must answer correctly. Nyala must answer all. */
-  private static final double MIN_ANSWERED_SHARE = 0.75;
+  private static final int MAX_LISTED_FAILURES = 5;
 
-  private static final String CACHED = NyalaSetup.DEFAULT.engineName();
-  private static final String UNCACHED = NyalaSetup.UNCACHED.engineName();
+  private SuiteFigures() {}
 
-  private final List<String> queries;
-  private final List<String> selectedEngines;
-  private final List<PeerResult> results;
-  private final Map<PerformanceTarget, TargetFigure> figures =
-      new EnumMap<>(PerformanceTarget.class);
-
-  private SuiteFigures(
-      List<String> queries, List<String> selectedEngines, List<PeerResult> results) {
-    this.queries = queries;
-    this.selectedEngines = selectedEngines;
-    this.results = results;
-  }
-
-  /** Returns a figure, or the reason why it is missing, for each target of the selected engines. */
-  static Map<PerformanceTarget, TargetFigure> calculate(
-      Suite suite, List<String> queries, List<String> selectedEngines, List<PeerResult> results) {
-    SuiteFigures calculation = new SuiteFigures(queries, selectedEngines, results);
-    calculation.addTargetsOf(suite);
-    return calculation.figures;
-  }
-
-  private void addTargetsOf(Suite suite) {
-    ToLongFunction<Measurement> cpu = Measurement::cpuNanos;
-    if (suite.equals(Suite.TPCH)) {
-      addRatio(PerformanceTarget.TPCH_CACHED_TO_DUCKDB, CACHED, "duckdb-native", cpu);
-      addRatio(PerformanceTarget.TPCH_TO_DUCKDB, UNCACHED, "duckdb", cpu);
-      addRatio(PerformanceTarget.TPCH_TO_TRINO, UNCACHED, "trino", cpu);
-      addRatio(PerformanceTarget.TWO_EXECUTORS, NyalaSetup.TWO_EXECUTORS.engineName(), CACHED, cpu);
-      addRatio(PerformanceTarget.SCALE_RATIO, UNCACHED, NyalaSetup.SCALE_ONE.engineName(), cpu);
-    } else if (suite.equals(Suite.TPCDS)) {
-      addRatio(PerformanceTarget.TPCDS_TO_DUCKDB, UNCACHED, "duckdb", cpu);
-      addRatio(PerformanceTarget.TPCDS_TO_TRINO, UNCACHED, "trino", cpu);
-    } else if (suite.equals(Suite.FLIGHTS)) {
-      addRatio(PerformanceTarget.FLIGHTS_TO_DUCKDB, CACHED, "duckdb", Measurement::wallNanos);
-    }
-  }
-
-  private void addRatio(
-      PerformanceTarget target,
-      String measured,
-      String baseline,
-      ToLongFunction<Measurement> metric) {
-    List<String> engines = List.of(measured, baseline);
-    if (!selectedEngines.containsAll(engines)) {
-      return;
-    }
-    List<PeerResult> peers = new ArrayList<>();
-    for (String engine : engines) {
-      PeerResult peer =
-          results.stream().filter(result -> result.name().equals(engine)).findFirst().orElse(null);
-      if (peer == null) {
-        figures.put(target, TargetFigure.missing("`" + engine + "` could not run."));
-        return;
+  /** Returns each engine's times and failures, and Nyala's ratios to the other engines. */
+  static List<FigureRow> calculate(String title, List<PeerResult> engines) {
+    List<FigureRow> rows = new ArrayList<>();
+    for (PeerResult engine : engines) {
+      rows.add(FigureRow.of(FigureTable.SETUP, engine.name(), engine.description()));
+      if (!engine.measuredQueries().isEmpty()) {
+        rows.add(times(title, engine));
       }
-      if (answeredBy(peer).size() < queries.size() * (peer.isNyala() ? 1 : MIN_ANSWERED_SHARE)) {
-        figures.put(target, TargetFigure.missing(describeAnswers(peer)));
-        return;
+      if (!engine.failures().isEmpty()) {
+        rows.add(failures(title, engine));
       }
-      peers.add(peer);
+      for (PeerResult peer : engines) {
+        if (engine.isNyala() && !peer.isNyala()) {
+          rows.addAll(ratios(title, engine, peer));
+        }
+      }
     }
-    figures.put(target, ratio(peers.get(0), peers.get(1), metric));
+    return rows;
   }
 
-  private TargetFigure ratio(
-      PeerResult nyala, PeerResult baseline, ToLongFunction<Measurement> metric) {
-    List<String> common = answeredBy(baseline);
-    return new TargetFigure(
-        nyala.geometricMeanSeconds(common, metric).orElseThrow()
-            / baseline.geometricMeanSeconds(common, metric).orElseThrow(),
-        nyala.rounds() + " / " + baseline.rounds(),
-        common.size() == queries.size()
-            ? ""
-            : describeAnswers(baseline) + " The ratio covers only these statements.");
+  private static FigureRow times(String title, PeerResult engine) {
+    return FigureRow.of(
+        FigureTable.TIMES,
+        title,
+        engine.name(),
+        mean(engine, PeerResult::cpuSeconds),
+        mean(engine, PeerResult::wallSeconds),
+        mean(engine, PeerResult::firstRunCpuSeconds),
+        Math.round(100 * engine.jitCompilerCpuShare()),
+        Math.round(100 * engine.garbageCollectorCpuShare()),
+        Math.round(100 * engine.storageCpuShare()),
+        engine.rounds());
   }
 
-  private List<String> answeredBy(PeerResult peer) {
-    return queries.stream()
-        .filter(query -> peer.medianSeconds(query, Measurement::cpuNanos) != null)
-        .toList();
+  private static double mean(PeerResult engine, ToDoubleBiFunction<PeerResult, String> seconds) {
+    return engine.measuredQueries().stream()
+        .mapToDouble(query -> seconds.applyAsDouble(engine, query))
+        .average()
+        .orElseThrow();
   }
 
-  private String describeAnswers(PeerResult peer) {
-    return "`%s` gave DuckDB's answer to %s of %s statements."
-        .formatted(peer.name(), answeredBy(peer).size(), queries.size());
+  private static FigureRow failures(String title, PeerResult engine) {
+    List<String> names =
+        engine.failures().keySet().stream().filter(name -> !name.contains(".")).toList();
+    int listed = Math.min(names.size(), MAX_LISTED_FAILURES);
+    return FigureRow.of(
+        FigureTable.GAPS,
+        "%s: %s failed or answered unlike DuckDB in %s%s."
+            .formatted(
+                title,
+                engine.name(),
+                String.join(", ", names.subList(0, listed)),
+                names.size() > listed ? " and " + (names.size() - listed) + " more" : ""));
+  }
+
+  /** Compares the queries that both engines have answered correctly. */
+  private static List<FigureRow> ratios(String title, PeerResult nyala, PeerResult peer) {
+    List<String> queries = new ArrayList<>(nyala.measuredQueries());
+    queries.retainAll(peer.measuredQueries());
+    if (queries.isEmpty()) {
+      return List.of();
+    }
+    ToDoubleFunction<String> cpuRatio = ratio(nyala, peer, PeerResult::cpuSeconds);
+    queries.sort(Comparator.comparingDouble(cpuRatio));
+    String best = queries.get(0);
+    String worst = queries.get(queries.size() - 1);
+    double mean = geometricMean(queries, cpuRatio);
+    return List.of(
+        FigureRow.of(FigureTable.CHART, title + " ÷ " + peer.name(), mean),
+        FigureRow.of(
+            FigureTable.RATIOS,
+            title,
+            peer.name(),
+            queries.size(),
+            mean,
+            geometricMean(queries, ratio(nyala, peer, PeerResult::wallSeconds)),
+            geometricMean(queries, ratio(nyala, peer, PeerResult::firstRunCpuSeconds)),
+            FigureRow.format(cpuRatio.applyAsDouble(best)) + " (" + best + ")",
+            FigureRow.format(cpuRatio.applyAsDouble(worst)) + " (" + worst + ")"));
+  }
+
+  private static ToDoubleFunction<String> ratio(
+      PeerResult nyala, PeerResult peer, ToDoubleBiFunction<PeerResult, String> seconds) {
+    return query ->
+        Math.max(seconds.applyAsDouble(nyala, query), ProcessCpu.RESOLUTION_SECONDS)
+            / Math.max(seconds.applyAsDouble(peer, query), ProcessCpu.RESOLUTION_SECONDS);
+  }
+
+  private static double geometricMean(List<String> queries, ToDoubleFunction<String> ratio) {
+    return Math.exp(queries.stream().mapToDouble(ratio).map(Math::log).average().orElseThrow());
   }
 }

@@ -5,9 +5,7 @@ import io.nyala.benchmarks.suite.QueryDialect;
 import io.nyala.benchmarks.suite.Suite;
 import io.nyala.benchmarks.suite.SuiteFiles;
 import io.nyala.sandbox.control.Sandbox;
-import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.StartupProgress;
-import io.nyala.sandbox.control.data.KerberosUser;
 import io.nyala.sandbox.control.data.SampleData;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
@@ -30,27 +28,28 @@ final class SuiteLoader {
   /**
    * Creates the benchmark's tables in Nyala and fills them with rows. Does nothing if an earlier
    * benchmark run has done so in the same sandbox.
-   *
-   * @param marker file that exists after a suite other than TPC-H was loaded into this sandbox
-   * @return whether anything was loaded
    */
-  static boolean loadIfMissing(
-      BenchmarkSettings settings, Sandbox sandbox, Path marker, StartupProgress progress)
+  static void loadIfMissing(BenchmarkSettings settings, BenchmarkCluster cluster)
       throws IOException, InterruptedException, SQLException {
     Suite suite = settings.suite();
+    Sandbox sandbox = cluster.sandbox();
+    Path marker = settings.dataDirectory("loaded");
+    if (suite.equals(Suite.TPCH) ? sandbox.loadedScaleFactor().isPresent() : Files.exists(marker)) {
+      return;
+    }
+    cluster.startForLoading();
+    StartupProgress progress =
+        (step, took) -> QueryRounds.printProgress(suite.name() + ": " + step);
     SampleData sampleData = new SampleData(sandbox);
     if (suite.equals(Suite.TPCH)) {
-      return sampleData.load(settings.scale(), progress);
-    }
-    if (Files.exists(marker)) {
-      return false;
+      boolean unused = sampleData.load(settings.scale(), progress);
+      return;
     }
     sampleData.loadPolicies(progress);
     Path parquet = settings.dataDirectory("parquet");
     SuiteFiles.writeMissingParquetFiles(suite, settings.scale(), parquet);
     SandboxHdfs hdfs = new SandboxHdfs(sandbox);
-    try (Connection connection =
-            KerberosUser.login(sandbox, SandboxPrincipals.ADMINISTRATOR).connect("default");
+    try (Connection connection = cluster.connect("default");
         Statement statement = connection.createStatement()) {
       statement.execute("DROP DATABASE IF EXISTS " + suite.name() + " CASCADE");
       statement.execute("CREATE DATABASE " + suite.name());
@@ -71,7 +70,6 @@ final class SuiteLoader {
       }
     }
     Files.writeString(marker, "");
-    return true;
   }
 
   private static void copyToOrc(Statement statement, String table, String columns, String location)

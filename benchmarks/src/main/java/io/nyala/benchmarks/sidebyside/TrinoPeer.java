@@ -1,8 +1,8 @@
 package io.nyala.benchmarks.sidebyside;
 
+import static java.util.Objects.requireNonNull;
+
 import io.nyala.benchmarks.peer.JdbcProcess;
-import io.nyala.benchmarks.suite.FileSuite;
-import io.nyala.benchmarks.suite.QueryDialect;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,40 +24,42 @@ public final class TrinoPeer implements PeerEngine {
 
   public TrinoPeer(BenchmarkSettings settings) {
     this.settings = settings;
-    this.server = new TrinoServer(settings, name());
+    this.server = new TrinoServer(settings, "trino");
   }
 
   @Override
   public String name() {
-    return "trino";
+    return "Trino";
   }
 
   @Override
   public String description() {
-    return "Trino "
-        + settings.version("trino")
-        + ", JDBC, one server with "
-        + settings.threads()
-        + " worker threads and "
-        + settings.heapSize()
-        + " of heap, the ORC (zstd) files that Nyala wrote, on the local file system, with statistics";
+    return "%s on JDK %d, one server, %d worker threads, %s of heap, with statistics"
+        .formatted(
+            settings.version("trino"),
+            server.jdkVersion(),
+            settings.threads(),
+            BenchmarkSettings.HEAP);
   }
 
+  /** Creates the tables. Trino's file metastore keeps their definitions between runs. */
   @Override
-  public QueryDialect dialect() {
-    return QueryDialect.TRINO;
+  public void prepare() throws Exception {
+    Path markerFile = settings.dataDirectory("trino").resolve("analyzed");
+    if (Files.exists(markerFile)) {
+      return;
+    }
+    try {
+      start();
+      createTables(requireNonNull(client));
+      Files.writeString(markerFile, "");
+    } finally {
+      close();
+    }
   }
 
   @Override
   public void start() throws Exception {
-    if (settings.suite() instanceof FileSuite) {
-      throw new UnavailablePeerException("this suite has no statements in Trino's dialect");
-    }
-    if (Files.notExists(OrcExport.directory(settings))) {
-      throw new UnavailablePeerException(
-          "the ORC files that Nyala exports are missing. Run the benchmark once with --peers"
-              + " nyala");
-    }
     server.start(
         Map.of(
             "hive",
@@ -67,9 +69,8 @@ public final class TrinoPeer implements PeerEngine {
                 "hive.metastore.catalog.dir=local:///trino/metastore",
                 "hive.security=allow-all",
                 "fs.native-local.enabled=true",
-                "local.location=" + settings.dataDirectory(""))),
-        List.of());
-    PeerProcess clientProcess =
+                "local.location=" + settings.dataDirectory(""))));
+    client =
         new PeerProcess(
             List.of(
                 BenchmarkSettings.javaCommand().toString(),
@@ -81,24 +82,10 @@ public final class TrinoPeer implements PeerEngine {
                 server.url("hive", settings.suite().name())),
             settings,
             settings.logFile("trino-client"));
-    client = clientProcess;
-    createTables(clientProcess);
   }
 
-  /** Returns a factory for JDBC connections from the benchmark's own process to Trino. */
-  public Connector connector() throws ReflectiveOperationException, IOException {
-    return server.connector("hive", settings.suite().name());
-  }
-
-  /**
-   * Creates and analyzes external tables over the exported files. Trino's file metastore keeps the
-   * table definitions between runs.
-   */
+  /** Creates and analyzes external tables over the exported files. */
   private void createTables(PeerProcess clientProcess) throws IOException {
-    Path markerFile = settings.dataDirectory("trino").resolve("analyzed");
-    if (Files.exists(markerFile)) {
-      return;
-    }
     run(clientProcess, "CREATE SCHEMA IF NOT EXISTS hive." + settings.suite().name());
     for (Map.Entry<String, String> table : settings.suite().columnsByTable().entrySet()) {
       run(
@@ -112,7 +99,6 @@ public final class TrinoPeer implements PeerEngine {
               + "')");
       run(clientProcess, "ANALYZE " + table.getKey());
     }
-    Files.writeString(markerFile, "");
   }
 
   private void run(PeerProcess clientProcess, String sql) throws IOException {

@@ -7,21 +7,17 @@ import java.io.File;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.sql.Driver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class TrinoServer implements AutoCloseable {
   private static final int MIN_JDK_VERSION = 24;
   private static final Duration START_TIMEOUT = Duration.ofMinutes(15);
-  private static final List<String> PLUGINS = List.of("hive", "iceberg");
+  private static final List<String> PLUGINS = List.of("hive");
 
   private final BenchmarkSettings settings;
   private final String name;
@@ -41,6 +37,7 @@ public final class TrinoServer implements AutoCloseable {
   private volatile @Nullable Process serverProcess;
   private @Nullable Path driverJarPath;
   private int port;
+  private int jdkVersion;
 
   /**
    * Creates the server object without starting Trino. The {@code name} is used to name the log file
@@ -57,7 +54,7 @@ public final class TrinoServer implements AutoCloseable {
    * @param catalogs the lines of each catalog's properties file, by the name of the catalog
    * @throws UnavailablePeerException if Trino cannot run on this machine
    */
-  public void start(Map<String, List<String>> catalogs, List<String> jvmOptions)
+  public void start(Map<String, List<String>> catalogs)
       throws IOException, InterruptedException, UnavailablePeerException {
     Path java =
         Jdks.findAtLeast(MIN_JDK_VERSION)
@@ -67,12 +64,13 @@ public final class TrinoServer implements AutoCloseable {
                         "Trino needs JDK "
                             + MIN_JDK_VERSION
                             + " or newer, but none was found. Install one"));
+    jdkVersion = Jdks.majorVersion(java.getParent().getParent());
     Path home = installIfMissing();
     driverJarPath = download("trino-jdbc", "jar");
     port = findFreePort();
     writeConfiguration(home, catalogs);
     exitHook.register();
-    launch(java, home, jvmOptions);
+    launch(java, home);
     awaitServer();
   }
 
@@ -89,19 +87,9 @@ public final class TrinoServer implements AutoCloseable {
     return "jdbc:trino://localhost:" + port + "/" + catalog + "/" + schema + "?user=benchmark";
   }
 
-  /**
-   * Returns a factory for JDBC connections from the benchmark's own process to Trino. Trino's
-   * driver is loaded by a separate class loader.
-   */
-  public Connector connector(String catalog, String schema)
-      throws ReflectiveOperationException, IOException {
-    ClassLoader loader =
-        new URLClassLoader(
-            new URL[] {driverJar().toUri().toURL()}, ClassLoader.getPlatformClassLoader());
-    Driver trino =
-        (Driver)
-            loader.loadClass("io.trino.jdbc.TrinoDriver").getDeclaredConstructor().newInstance();
-    return () -> trino.connect(url(catalog, schema), new Properties());
+  /** Returns the major version of the JDK on which the server was started. */
+  int jdkVersion() {
+    return jdkVersion;
   }
 
   /** Returns the id of the server's process; empty if the server was not started. */
@@ -140,12 +128,12 @@ public final class TrinoServer implements AutoCloseable {
             "task.max-worker-threads=" + settings.threads()));
   }
 
-  private void launch(Path java, Path home, List<String> jvmOptions) throws IOException {
+  private void launch(Path java, Path home) throws IOException {
     Path etc = settings.dataDirectory(name).resolve("etc");
     Path data = Files.createDirectories(settings.dataDirectory(name).resolve("data"));
     List<String> command = new ArrayList<>();
     command.add(java.toString());
-    command.add("-Xmx" + settings.heapSize());
+    command.add("-Xmx" + BenchmarkSettings.HEAP);
     // These options match jvm.config in Trino's distribution.
     command.addAll(
         List.of(
@@ -161,7 +149,6 @@ public final class TrinoServer implements AutoCloseable {
             "-XX:+EnableDynamicAgentLoading",
             "--add-modules=jdk.incubator.vector",
             "--enable-native-access=ALL-UNNAMED"));
-    command.addAll(jvmOptions);
     command.add("-Dnode.environment=benchmark");
     command.add("-Dnode.id=benchmark");
     command.add("-Dnode.data-dir=" + data);

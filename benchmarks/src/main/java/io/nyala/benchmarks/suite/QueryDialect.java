@@ -3,8 +3,5 @@ package io.nyala.benchmarks.suite;
 /** The SQL dialect in which an engine receives the queries of a suite. */
 public enum QueryDialect {
   HIVE,
-  /** HiveQL, except where a suite has a text for Spark. */
-  SPARK,
-  DUCKDB,
-  TRINO
+  DUCKDB
 }

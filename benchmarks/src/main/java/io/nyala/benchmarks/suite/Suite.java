@@ -4,19 +4,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.List;
 import java.util.Map;
 
 /** A set of tables with their rows, and the queries that read them. */
 public interface Suite {
   Suite TPCH = new TpchSuite();
   Suite TPCDS = new TpcdsSuite();
-  Suite FLIGHTS = new FlightsSuite();
   FileSuite NIGHTLY = new FileSuite("nightly", "Nightly loads");
-  FileSuite CLICKS = new FileSuite("clicks", "Questions about clicks");
-  List<Suite> ALL = List.of(TPCH, TPCDS, FLIGHTS, NIGHTLY, CLICKS);
+  FileSuite CLICKS = new FileSuite("clicks", "Clicks");
 
-  /** Returns the value of {@code --suite} that selects this suite. It is also the database name. */
+  /** Returns the name of the suite's database. */
   String name();
 
   /** Returns the name for headings of reports. */
@@ -31,7 +28,7 @@ public interface Suite {
   /**
    * Inserts the rows of a table into DuckDB's empty table of the same name.
    *
-   * @param directory a directory for temporary and downloaded files
+   * @param directory a directory for temporary files
    */
   void insertRows(Statement duckDb, String table, double scale, Path directory)
       throws SQLException, IOException;

@@ -93,29 +93,12 @@ final class TpcdsSuite implements Suite {
   }
 
   private static String translate(String hiveQl, QueryDialect dialect) {
-    // A cast to INT truncates in HiveQL, and rounds in DuckDB and Trino.
-    String standardSql =
-        hiveQl
-            .replace('`', '"')
-            .replace("cast((revenue/50) as int)", "cast(floor(revenue/50) as int)");
-    return switch (dialect) {
-      case HIVE, SPARK -> hiveQl;
-      case DUCKDB -> standardSql;
-      case TRINO -> translateForTrino(standardSql);
-    };
-  }
-
-  private static String translateForTrino(String standardSql) {
-    return standardSql
-        // Trino neither compares a date with a text nor adds a number to a date.
-        .replaceAll("(?<!date )('\\d{4}-\\d{1,2}-\\d{1,2}')", "date $1")
-        .replaceAll("d_date \\+ (\\d+)", "d_date + interval '$1' day")
-        .replaceAll("\\b(dec|numeric)\\(", "decimal(")
-        // Trino truncates the quotient of two integers. These columns are the integer dividends.
-        .replaceAll(
-            "\\b(inv_after|\\w+\\.hd_dep_count|ss_qty|[scw]r_item_qty)\\s*/",
-            "cast($1 as double) /")
-        // Hive sorts NULL as the greatest value, while Trino puts it last in both directions.
-        .replaceAll("(?i)\\bdesc\\b", "desc nulls first");
+    if (dialect == QueryDialect.HIVE) {
+      return hiveQl;
+    }
+    // A cast to INT truncates in HiveQL, and rounds in DuckDB.
+    return hiveQl
+        .replace('`', '"')
+        .replace("cast((revenue/50) as int)", "cast(floor(revenue/50) as int)");
   }
 }

@@ -31,7 +31,7 @@ final class TpchSuite implements Suite {
   public void insertRows(Statement duckDb, String table, double scale, Path directory)
       throws SQLException, IOException {
     Path text = directory.resolve(table + ".tbl");
-    TpchText.write(table, scale, 1, 1, text);
+    TpchText.write(table, scale, text);
     SuiteFiles.insertAndDelete(duckDb, table, text);
   }
 

@@ -13,7 +13,7 @@ import java.util.Map;
  * Generates the TPC-H tables as text files, and provides their column definitions in standard SQL.
  * The rows are the same as in the sample data of the sandbox, Nyala's local test cluster.
  */
-public final class TpchText {
+final class TpchText {
   /** The column definitions of each table, by table name. */
   static final Map<String, String> COLUMNS_BY_TABLE = columns();
 
@@ -56,19 +56,15 @@ public final class TpchText {
     return columns;
   }
 
-  /**
-   * Writes one of several parts of a table, with vertical bars between columns. Parts are numbered
-   * from 1.
-   */
-  public static void write(String table, double scale, int part, int parts, Path file)
-      throws IOException {
-    write(TpchTable.getTable(table), scale, part, parts, file);
+  /** Writes a table with vertical bars between columns. */
+  static void write(String table, double scale, Path file) throws IOException {
+    write(TpchTable.getTable(table), scale, file);
   }
 
-  private static <E extends TpchEntity> void write(
-      TpchTable<E> table, double scale, int part, int parts, Path file) throws IOException {
+  private static <E extends TpchEntity> void write(TpchTable<E> table, double scale, Path file)
+      throws IOException {
     try (BufferedWriter out = Files.newBufferedWriter(file)) {
-      for (E row : table.createGenerator(scale, part, parts)) {
+      for (E row : table.createGenerator(scale, 1, 1)) {
         String line = row.toLine();
         out.write(line, 0, line.endsWith("|") ? line.length() - 1 : line.length());
         out.write('\n');

@@ -1,6 +1,6 @@
 """Fetches a query into a DataFrame with the lines of the manual. Arguments: client, port, query.
 
-Answers the line "fetch" with the number of rows, and "digest" with a checksum of the last frame.
+Answers the line "fetch" with the number of rows, "digest" with a checksum of the last frame, and "versions".
 """
 import hashlib, os, sys
 import pandas
@@ -8,7 +8,8 @@ import pandas
 client_name, port, query = sys.argv[1], int(sys.argv[2]), sys.argv[3]
 
 if client_name == 'flight':
-    from pyarrow import flight
+    from pyarrow import __version__, flight
+    library = 'pyarrow ' + __version__
 
     def fetch():
         with flight.connect(f'grpc+tls://localhost:{port}',
@@ -20,6 +21,8 @@ if client_name == 'flight':
 else:
     from impala.dbapi import connect
     from impala.util import as_pandas
+    from importlib.metadata import version
+    library = 'impyla ' + version('impyla')
 
     def fetch():
         with connect(host='localhost', port=port, auth_mechanism='GSSAPI',
@@ -44,5 +47,7 @@ for line in sys.stdin:
         frame = None
         frame = fetch()
         print(len(frame), flush=True)
+    elif line.strip() == 'versions':
+        print(f'{library}, pandas {pandas.__version__}', flush=True)
     else:
         print(digest(frame), flush=True)

@@ -34,8 +34,6 @@ CREATE EXTERNAL TABLE hits (hit_id BIGINT, visitor_id BIGINT, site_id INT, hit_d
   {1..50|, flag# SMALLINT} {1..20|, number# INT} {1..13|, label# STRING}) STORED AS PARQUET LOCATION '${files}/hits'
 -- tables: duckdb
 CREATE VIEW hits AS FROM '${files}/hits/*.parquet'
--- tables: spark
-CREATE TABLE hits USING parquet LOCATION '${files}/hits'
 -- filtered_count
 SELECT count(*), sum(campaign_id), avg(width) FROM hits WHERE campaign_id <> 0
 -- extremes

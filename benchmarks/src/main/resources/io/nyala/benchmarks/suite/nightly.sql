@@ -101,25 +101,6 @@ CREATE VIEW access_log AS FROM read_csv('${files}/access_log/*', auto_detect = f
 CREATE VIEW users AS FROM '${files}/users/*.parquet';
 CREATE VIEW user_changes AS FROM '${files}/user_changes/*.parquet';
 CREATE MACRO get_json_object(text, path) AS CASE WHEN ends_with(text, '}') THEN json_extract_string(text, path) END
--- tables: spark
-SET spark.sql.ansi.enabled=false;
-CREATE TABLE events USING parquet LOCATION '${files}/events';
-CREATE TABLE events_json (event_id BIGINT, user_id BIGINT, event_time STRING, country STRING, event_type STRING,
-  bytes BIGINT, url STRING, phrase STRING, tags ARRAY<STRING>) USING json LOCATION '${files}/events_json';
-CREATE TABLE events_csv (event_id STRING, user_id STRING, event_time STRING, country STRING, event_type STRING,
-  bytes STRING, url STRING, user_agent STRING, phrase STRING)
-USING csv OPTIONS (nullValue '\\N') LOCATION '${files}/events_csv';
-CREATE TABLE events_tsv (event_id BIGINT, user_id BIGINT, event_time STRING, country STRING, event_type STRING,
-  bytes BIGINT, url STRING, user_agent STRING, phrase STRING)
-USING csv OPTIONS (sep '\t', nullValue '\\N') LOCATION '${files}/events_tsv';
-CREATE TABLE events_gzip (event_id BIGINT, user_id BIGINT, event_time STRING, country STRING, event_type STRING,
-  bytes BIGINT, url STRING, user_agent STRING, phrase STRING)
-USING csv OPTIONS (sep '\t', nullValue '\\N') LOCATION '${files}/events_gzip';
-CREATE TABLE access_log (line STRING) USING text LOCATION '${files}/access_log';
-CREATE TABLE users USING parquet LOCATION '${files}/users';
-CREATE TABLE user_changes USING parquet LOCATION '${files}/user_changes';
-CREATE TABLE daily (user_id BIGINT, session_id STRING, action STRING, item BIGINT, host STRING, bytes BIGINT, dt STRING)
-USING parquet PARTITIONED BY (dt)
 -- json_paths
 SELECT get_json_object(payload, '$.action'), get_json_object(payload, '$.device.os'), count(*),
   sum(CAST(get_json_object(payload, '$.quantity') AS INT)), max(CAST(get_json_object(payload, '$.item.price') AS DOUBLE)),
@@ -314,10 +295,6 @@ CREATE TABLE by_day (event_id BIGINT, user_id BIGINT, event_time STRING, url STR
 PARTITIONED BY (dt STRING, land STRING) STORED AS PARQUET
 -- partitions.before: duckdb
 SELECT 1 WHERE false
--- partitions.before: spark
-DROP TABLE IF EXISTS by_day;
-CREATE TABLE by_day (event_id BIGINT, user_id BIGINT, event_time STRING, url STRING, user_agent STRING, bytes BIGINT,
-  dt STRING, land STRING) USING parquet PARTITIONED BY (dt, land)
 -- partitions
 INSERT OVERWRITE TABLE by_day PARTITION (dt, land)
 SELECT event_id, user_id, event_time, url, user_agent, bytes, dt, coalesce(country, 'none') FROM events
@@ -346,8 +323,6 @@ DROP TABLE IF EXISTS copied
 CREATE TABLE copied STORED AS PARQUET AS SELECT * FROM events_json
 -- copy: duckdb
 COPY events_json TO '${files}-copied.parquet'
--- copy: spark
-CREATE TABLE copied USING parquet AS SELECT * FROM events_json
 -- copy.check
 SELECT event_type, count(*), sum(size(tags)), max(url) FROM copied GROUP BY event_type
 -- copy.check: duckdb

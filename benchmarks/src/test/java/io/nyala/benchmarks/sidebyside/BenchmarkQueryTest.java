@@ -15,10 +15,9 @@ class BenchmarkQueryTest {
   @Test
   void loadingOneDialectKeepsTheFilesOfTheOthers(@TempDir Path directory) throws IOException {
     List<BenchmarkQuery> queries = new ArrayList<>();
-    for (Suite suite : Suite.ALL) {
+    for (Suite suite : List.of(Suite.TPCH, Suite.TPCDS, Suite.NIGHTLY, Suite.CLICKS)) {
       for (QueryDialect dialect : QueryDialect.values()) {
-        queries.addAll(
-            BenchmarkQuery.load(suite, dialect, directory.resolve(suite.name()), List.of()));
+        queries.addAll(BenchmarkQuery.load(suite, dialect, directory.resolve(suite.name())));
       }
     }
 

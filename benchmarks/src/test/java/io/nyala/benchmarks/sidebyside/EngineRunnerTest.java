@@ -2,6 +2,8 @@ package io.nyala.benchmarks.sidebyside;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.benchmarks.peer.AnswerFile;
+import io.nyala.benchmarks.sidebyside.EngineRunner.Entrant;
 import io.nyala.benchmarks.suite.Suite;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -22,12 +24,12 @@ class EngineRunnerTest {
 
   @Test
   void alternatesMeasuredRoundsAfterAllEnginesAreWarm() throws Exception {
-    EngineRunner runner = measure(new RecordingEngine("duckdb"), new RecordingEngine("other"));
+    EngineRunner runner = measure(new RecordingEngine("DuckDB"), new RecordingEngine("other"));
 
     assertThat(String.join(", ", calls))
         .isEqualTo(
-            "start duckdb, run duckdb, start other, run other,"
-                + " run duckdb, run other, run duckdb, run other, close duckdb, close other");
+            "start DuckDB, run DuckDB, start other, run other,"
+                + " run DuckDB, run other, run DuckDB, run other, close DuckDB, close other");
     assertThat(runner.results()).extracting(PeerResult::rounds).containsExactly("1+2", "1+2");
     assertThat(runner.hasFailed()).isFalse();
   }
@@ -42,24 +44,53 @@ class EngineRunnerTest {
           }
         };
 
-    EngineRunner runner = measure(broken, new RecordingEngine("duckdb"));
+    EngineRunner runner = measure(broken, new RecordingEngine("DuckDB"));
 
     assertThat(calls).contains("close broken").doesNotContain("run broken");
-    assertThat(runner.results()).extracting(PeerResult::name).containsExactly("duckdb");
+    assertThat(runner.results()).extracting(PeerResult::name).containsExactly("DuckDB");
     assertThat(runner.skipReasonByEngine()).isEqualTo(Map.of("broken", "The port is in use"));
     assertThat(runner.hasFailed()).isTrue();
   }
 
+  @Test
+  void eachEngineHasItsOwnNumberOfRounds() throws Exception {
+    EngineRunner runner = measure(new RecordingEngine("DuckDB"), new RecordingEngine("slow"));
+
+    assertThat(runner.results()).extracting(PeerResult::rounds).containsExactly("1+2", "1+1");
+  }
+
+  @Test
+  void wrongAnswerOfNyalaIsAFailureAndHasNoTime() throws Exception {
+    PeerEngine wrong =
+        new RecordingEngine("Nyala") {
+          @Override
+          public long run(BenchmarkQuery query, @Nullable Path resultFile) throws IOException {
+            try (AnswerFile file = new AnswerFile(resultFile)) {
+              file.accept(new Object[] {1});
+            }
+            return 1;
+          }
+        };
+
+    EngineRunner runner = measure(new RecordingEngine("DuckDB"), wrong);
+
+    assertThat(runner.hasFailed()).isTrue();
+    assertThat(runner.results().get(1).failures().get("q")).startsWith("wrong answer");
+    assertThat(runner.results().get(1).measuredQueries()).isEmpty();
+  }
+
   private EngineRunner measure(PeerEngine... engines) throws Exception {
     BenchmarkSettings settings =
-        new BenchmarkSettings(
-            directory, directory, Suite.TPCH, 1, 2, "1g", Map.of(), Map.of(), new Properties());
+        new BenchmarkSettings(directory, directory, Suite.TPCH, 1, new Properties());
     Files.createDirectories(settings.dataDirectory("answers"));
     BenchmarkQuery query = new BenchmarkQuery("q", "SELECT 1 LIMIT 0", directory.resolve("q.sql"));
-    EngineRunner runner =
-        new EngineRunner(
-            settings, dialect -> List.of(query), new RoundLimit(1, 0), new RoundLimit(2, 0));
-    runner.measure(List.of(engines), new StringWriter());
+    EngineRunner runner = new EngineRunner(settings, dialect -> List.of(query));
+    List<Entrant> entrants = new ArrayList<>();
+    for (PeerEngine engine : engines) {
+      int rounds = engine.name().equals("slow") ? 1 : 2;
+      entrants.add(new Entrant(engine, new RoundLimit(1, 0), new RoundLimit(rounds, 0)));
+    }
+    runner.measure(entrants, new StringWriter());
     return runner;
   }
 
@@ -80,6 +111,9 @@ class EngineRunnerTest {
     public String description() {
       return name;
     }
+
+    @Override
+    public void prepare() {}
 
     @Override
     public void start() throws IOException {

@@ -1,66 +1,49 @@
 package io.nyala.benchmarks.sidebyside;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
-import io.nyala.benchmarks.figures.PerformanceTarget;
-import io.nyala.benchmarks.figures.TargetFigure;
-import io.nyala.benchmarks.suite.Suite;
+import io.nyala.benchmarks.figures.FigureRow;
+import io.nyala.benchmarks.figures.FigureTable;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SuiteFiguresTest {
-  private static final List<String> QUERIES = List.of("q1", "q2", "q3", "q4");
+  @Test
+  void ratiosAreGeometricMeansOfMediansWithBestAndWorstQuery() {
+    PeerResult nyala = engine("Nyala", 8, 0.5);
+    nyala.add("q0", run(8));
+    nyala.add("q0", run(100));
 
-  private static PeerResult result(String engine, long... cpuSeconds) {
-    PeerResult result = new PeerResult(engine, "");
-    for (int i = 0; i < cpuSeconds.length; i++) {
-      result.add(QUERIES.get(i), new Measurement(1, cpuSeconds[i] * 1_000_000_000));
+    List<FigureRow> rows = SuiteFigures.calculate("Suite", List.of(engine("DuckDB", 1, 1), nyala));
+
+    assertThat(rows)
+        .contains(
+            FigureRow.of(
+                FigureTable.RATIOS, "Suite", "DuckDB", 2, 2.0, 2.0, 2.0, "0.5 (q1)", "8.0 (q0)"),
+            FigureRow.of(FigureTable.CHART, "Suite ÷ DuckDB", 2.0));
+  }
+
+  @Test
+  void failedQueryIsNamedAndLeftOutOfTheRatio() {
+    PeerResult peer = engine("Trino", 2, 50);
+    peer.recordFailure("q1", "wrong answer");
+
+    assertThat(SuiteFigures.calculate("Suite", List.of(engine("Nyala", 1, 1), peer)))
+        .contains(
+            FigureRow.of(FigureTable.CHART, "Suite ÷ Trino", 0.5),
+            FigureRow.of(FigureTable.GAPS, "Suite: Trino failed or answered unlike DuckDB in q1."));
+  }
+
+  private static PeerResult engine(String name, double... seconds) {
+    PeerResult result = new PeerResult(name, "");
+    for (int i = 0; i < seconds.length; i++) {
+      result.addFirstRun("q" + i, run(3 * seconds[i]));
+      result.add("q" + i, run(seconds[i]));
     }
     return result;
   }
 
-  private static TargetFigure ratioToTrino(PeerResult... results) {
-    return SuiteFigures.calculate(
-            Suite.TPCDS, QUERIES, List.of("nyala-uncached", "trino"), List.of(results))
-        .get(PerformanceTarget.TPCDS_TO_TRINO);
-  }
-
-  @Test
-  void ratioOmitsAQueryThatTrinoFailedOnBothSides() {
-    TargetFigure figure =
-        ratioToTrino(result("nyala-uncached", 1, 1, 1, 99), result("trino", 2, 4, 8));
-    assertThat(figure.value()).isCloseTo(0.25, within(1e-9));
-    assertThat(figure.remark()).contains("3 of 4");
-  }
-
-  @Test
-  void ratioNeedsAllAnswersOfNyalaAndMostOfTrino() {
-    PeerResult nyala = result("nyala-uncached", 1, 1, 1, 1);
-    assertThat(ratioToTrino(nyala).isMeasured()).isFalse();
-    assertThat(ratioToTrino(nyala, result("trino", 1, 1)).isMeasured()).isFalse();
-    assertThat(
-            ratioToTrino(result("nyala-uncached", 1, 1, 1), result("trino", 1, 1, 1, 1))
-                .isMeasured())
-        .isFalse();
-  }
-
-  @Test
-  void growthIsTheRatioToScaleOne() {
-    Map<PerformanceTarget, TargetFigure> figures =
-        SuiteFigures.calculate(
-            Suite.TPCH,
-            QUERIES,
-            List.of("nyala-uncached", "nyala-scale-1"),
-            List.of(result("nyala-uncached", 4, 32, 8, 8), result("nyala-scale-1", 1, 2, 1, 1)));
-    assertThat(figures.get(PerformanceTarget.SCALE_RATIO).value()).isCloseTo(8, within(1e-9));
-  }
-
-  @Test
-  void nyalaAloneGivesNoFigure() {
-    PeerResult nyala = result("nyala", 1, 2, 3, 4);
-    assertThat(SuiteFigures.calculate(Suite.TPCH, QUERIES, List.of("nyala"), List.of(nyala)))
-        .isEmpty();
+  private static Measurement run(double cpuSeconds) {
+    return new Measurement((long) (cpuSeconds * 0.5e9), (long) (cpuSeconds * 1e9));
   }
 }

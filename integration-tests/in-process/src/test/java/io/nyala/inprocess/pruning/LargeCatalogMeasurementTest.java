@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Measures statements on tables of a million files, against Hive's metastore on PostgreSQL. The
- * files are {@link GeneratedFiles}. The command {@code benchmarks/catalog} runs this class.
+ * files are {@link GeneratedFiles}. The command {@code integration-tests/proofs/catalog} runs this
+ * class.
  */
 @EnabledIfSystemProperty(named = LargeCatalogMeasurementTest.CLONE, matches = ".+")
 final class LargeCatalogMeasurementTest {

@@ -47,7 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Compares TPC-H and TPC-DS under row filters, without statistics and with wrong row counts with
  * the plans that correct statistics give. Prints the ratios of CPU time and exchanged bytes, and
- * requires equal answers. {@code benchmarks/estimates} generates the tables and runs this class.
+ * requires equal answers. {@code integration-tests/proofs/estimates} generates the tables and runs
+ * this class.
  */
 @EnabledIfSystemProperty(named = "nyala.uninformed.data", matches = ".+")
 class UninformedPlansTest {

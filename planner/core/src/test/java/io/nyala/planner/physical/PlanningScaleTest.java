@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Large statements and tables. How long they take is for {@code benchmarks/kernels Planning}. */
+/** Large statements and tables. */
 @Tag("slow")
 class PlanningScaleTest {
   private static final int PARTITIONS = 100_000;

@@ -1,0 +1,18 @@
+package io.nyala.benchmarks.figures;
+
+/** The places of the page to which a {@link FigureRow} can belong. */
+public enum FigureTable {
+  /** A name, and the version and settings of what it names. */
+  SETUP,
+  /** A label, and a ratio of CPU times. */
+  CHART,
+  /** A sentence about a failure, or about something that was not measured. */
+  GAPS,
+  RATIOS,
+  TIMES,
+  START,
+  FETCHING,
+  IMPORT,
+  NEIGHBOUR,
+  WIDE_CLUSTERS
+}

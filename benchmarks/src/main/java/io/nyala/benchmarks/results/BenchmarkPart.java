@@ -1,0 +1,53 @@
+package io.nyala.benchmarks.results;
+
+import io.nyala.benchmarks.sidebyside.RoundLimit;
+import io.nyala.benchmarks.sidebyside.SuiteComparison.Design;
+import io.nyala.benchmarks.sidebyside.SuiteComparison.Footing;
+import io.nyala.benchmarks.suite.Suite;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The parts of the benchmarks, in the order in which they run. Those without the file cache come
+ * first, because turning it on restarts all services.
+ */
+enum BenchmarkPart {
+  TPCH_FILES,
+  TPCDS,
+  TPCH,
+  CLICKS,
+  NIGHTLY,
+  FETCH,
+  IMPORT,
+  NEIGHBOUR,
+  WIDE;
+
+  /**
+   * Returns the comparison of a part that runs a suite. All rounds fit into half an hour on two
+   * slow cores.
+   */
+  Optional<Design> design() {
+    return Optional.ofNullable(
+        switch (this) {
+          case TPCH_FILES ->
+              new Design(Suite.TPCH, Footing.FILES, new RoundLimit(12, 50), new RoundLimit(3, 0));
+          case TPCDS ->
+              new Design(Suite.TPCDS, Footing.FILES, new RoundLimit(2, 50), new RoundLimit(2, 50));
+          case TPCH ->
+              new Design(Suite.TPCH, Footing.MEMORY, new RoundLimit(30, 65), new RoundLimit(7, 22));
+          case CLICKS ->
+              new Design(
+                  Suite.CLICKS, Footing.SAME_FILES, new RoundLimit(3, 30), new RoundLimit(3, 30));
+          case NIGHTLY ->
+              new Design(
+                  Suite.NIGHTLY, Footing.SAME_FILES, new RoundLimit(2, 50), new RoundLimit(2, 50));
+          case FETCH, IMPORT, NEIGHBOUR, WIDE -> null;
+        });
+  }
+
+  /** Returns the name in {@code --parts}. */
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,121 @@
+package io.nyala.benchmarks.sidebyside;
+
+import io.nyala.benchmarks.figures.FigureRow;
+import io.nyala.benchmarks.figures.FigureTable;
+import io.nyala.benchmarks.sidebyside.EngineRunner.Entrant;
+import io.nyala.benchmarks.suite.Suite;
+import java.io.BufferedWriter;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Runs a suite on DuckDB, Nyala and further peers in turn, and checks all answers against DuckDB's.
+ */
+public final class SuiteComparison {
+  private static final RoundLimit ONE_ROUND = new RoundLimit(1, 0);
+
+  /** What Nyala and DuckDB read. */
+  public enum Footing {
+    /** Nyala has its file cache, and DuckDB its own tables. */
+    MEMORY(", in memory"),
+    /** Nyala has no file cache, and DuckDB reads Parquet files. */
+    FILES(", from files"),
+    /** Both read the same files, and Nyala has its file cache. */
+    SAME_FILES("");
+
+    private final String titleSuffix;
+
+    Footing(String titleSuffix) {
+      this.titleSuffix = titleSuffix;
+    }
+  }
+
+  /**
+   * A comparison with its rounds. DuckDB and further peers warm up for one round.
+   *
+   * @param warmUp Nyala's warm-up, including the first round
+   * @param measurement the measured rounds of Nyala and DuckDB; further peers get one
+   */
+  public record Design(Suite suite, Footing footing, RoundLimit warmUp, RoundLimit measurement) {}
+
+  private final BenchmarkSettings settings;
+  private final BenchmarkCluster cluster;
+  private final Design design;
+  private final List<Entrant> entrants = new ArrayList<>();
+  private final EngineRunner runner;
+
+  /**
+   * Creates the engines without starting them.
+   *
+   * @param furtherPeers some of {@code trino} and {@code spark}, which can only run TPC-H
+   */
+  public SuiteComparison(
+      BenchmarkSettings common, BenchmarkCluster cluster, Design design, Set<String> furtherPeers) {
+    this.settings = common.withSuite(design.suite);
+    this.cluster = cluster;
+    this.design = design;
+    this.runner =
+        new EngineRunner(
+            settings,
+            dialect ->
+                BenchmarkQuery.load(design.suite, dialect, settings.dataDirectory("queries")));
+    RoundLimit warmUp = settings.isTrial() ? ONE_ROUND : design.warmUp;
+    RoundLimit measurement = settings.isTrial() ? ONE_ROUND : design.measurement;
+    entrants.add(
+        new Entrant(
+            new DuckDbPeer(settings, design.footing == Footing.MEMORY), ONE_ROUND, measurement));
+    entrants.add(
+        new Entrant(
+            new NyalaPeer(settings, cluster, design.footing != Footing.FILES),
+            warmUp,
+            measurement));
+    if (furtherPeers.contains("trino")) {
+      entrants.add(new Entrant(new TrinoPeer(settings), ONE_ROUND, ONE_ROUND));
+    }
+    if (furtherPeers.contains("spark")) {
+      entrants.add(new Entrant(new SparkPeer(settings), ONE_ROUND, ONE_ROUND));
+    }
+  }
+
+  /**
+   * Generates and loads missing data, and downloads missing peers. May leave the cluster running.
+   */
+  public void prepare() throws Exception {
+    for (Entrant entrant : entrants) {
+      PeerEngine engine = entrant.engine();
+      if (engine instanceof TrinoPeer || engine instanceof SparkPeer) {
+        OrcExport.exportIfMissing(settings, cluster);
+      }
+      try {
+        engine.prepare();
+      } catch (UnavailablePeerException e) {
+        QueryRounds.printProgress(engine.name() + " is not available: " + e.getMessage());
+      }
+    }
+  }
+
+  /** Measures the engines, and writes each single time to a CSV file beside the suite's data. */
+  public List<FigureRow> measure(String part) throws Exception {
+    Files.createDirectories(settings.dataDirectory("answers"));
+    try (BufferedWriter csv = Files.newBufferedWriter(settings.dataDirectory(part + ".csv"))) {
+      csv.write("engine,query,round,wall seconds,cpu seconds\n");
+      runner.measure(entrants, csv);
+    }
+    String title = design.suite.title() + design.footing.titleSuffix;
+    List<FigureRow> rows = new ArrayList<>(SuiteFigures.calculate(title, runner.results()));
+    for (String engine : runner.skipReasonByEngine().keySet()) {
+      rows.add(FigureRow.of(FigureTable.GAPS, title + ": " + engine + " did not finish its run."));
+    }
+    if (design.footing == Footing.MEMORY) {
+      rows.add(cluster.startFigures());
+    }
+    return rows;
+  }
+
+  /** Returns whether an available engine could not finish, or a query failed on Nyala. */
+  public boolean hasFailed() {
+    return runner.hasFailed();
+  }
+}
