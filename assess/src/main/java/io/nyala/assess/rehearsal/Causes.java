@@ -176,7 +176,7 @@ public final class Causes {
             + (first.isEmpty() || near.endsWith(" " + first) ? "" : " in " + first),
         parts.length > 1
             ? sentence(parts[1])
-            : "Check that the old server accepts the statement, and that --dialect is right. docs/reference/language.md lists the statements",
+            : "Check that the old server accepts the statement, and that --dialect is right. docs/reference/statements.md lists the statements",
         parts[0],
         lineOffset);
   }
@@ -187,7 +187,7 @@ public final class Causes {
       return new Problem(
           Judgment.REFUSED,
           parts[0],
-          "If it is a function of your site, add the script that creates it with --init. Otherwise choose one from docs/reference/language.md",
+          "If it is a function of your site, add the script that creates it with --init. Otherwise choose one from docs/reference/functions.md",
           message,
           lineOffset);
     }

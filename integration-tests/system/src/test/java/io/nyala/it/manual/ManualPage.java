@@ -18,7 +18,7 @@ record ManualPage(String name, List<Part> parts) {
   private static final Path DOCS = Path.of("..", "..", "docs");
 
   /** The test that generates this page runs its examples. */
-  private static final String LANGUAGE_REFERENCE = "reference/language.md";
+  private static final String FUNCTION_REFERENCE = "reference/functions.md";
 
   private static final String FENCE = "```";
   private static final String INDENT = "    ";
@@ -70,7 +70,7 @@ record ManualPage(String name, List<Part> parts) {
     try (Stream<Path> files = Files.walk(DOCS)) {
       for (Path file : files.sorted().toList()) {
         String name = DOCS.relativize(file).toString();
-        if (name.endsWith(".md") && !name.equals(LANGUAGE_REFERENCE)) {
+        if (name.endsWith(".md") && !name.equals(FUNCTION_REFERENCE)) {
           pages.add(parse(name, Files.readString(file)));
         }
       }

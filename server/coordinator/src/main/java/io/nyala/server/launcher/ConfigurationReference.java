@@ -4,6 +4,8 @@ import io.nyala.server.statement.HiveSettings;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.config.RemovedKeys;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -13,6 +15,10 @@ import java.util.Map;
  * from the declarations of the keys.
  */
 final class ConfigurationReference {
+  // Sentences that many session settings share. The page prints them once, as footnotes.
+  private static final String SITE_DEFAULT = "The server's hive-site.xml can change the default.";
+  private static final String STORED_IN_VIEWS = "Views remember the value.";
+
   private final List<KeySection> sections;
 
   ConfigurationReference(List<KeySection> sections) {
@@ -53,16 +59,16 @@ final class ConfigurationReference {
 
         `bin/nyala config <process>` prints the keys of a process. `bin/nyala config <word>` prints the keys whose names contain
         the word.
+
+        A default with a range, such as (1…100), is a whole number. A key with the default `true` or `false` takes only these
+        values. Other keys take text; parentheses list the allowed values.
         """);
     for (KeySection section : sections) {
       page.append("\n## ").append(section.title()).append("\n\n");
       page.append("Read by: ").append(String.join(", ", section.processes())).append(".\n\n");
+      page.append(MarkdownTable.formatHeader("key", "default", "meaning"));
       for (ConfigKey<?> key : section.keys()) {
-        String value =
-            key.defaultText()
-                .map(text -> "default " + formatAsInlineCode(text))
-                .orElse("**must be set**");
-        page.append(formatEntry(key.name(), describeType(key) + "; " + value, key.documentation()));
+        page.append(formatEntry(key.name(), formatDefaultAndRange(key), key.documentation()));
       }
     }
     appendSessionSettings(page);
@@ -77,24 +83,36 @@ final class ConfigurationReference {
         ## Settings of a session
 
         A client changes these settings with `SET key=value`, or with `?key=value` in the JDBC URL. Any other key that starts
-        with `nyala.` is refused.
+        with `nyala.` is refused. An invalid value is refused, or gives a warning and the default. The marks mean:
 
-        """);
+        - ¹ %s
+        - ² %s
+
+        """
+            .formatted(SITE_DEFAULT, STORED_IN_VIEWS));
+    page.append(MarkdownTable.formatHeader("key", "default", "meaning"));
     for (SessionSetting setting : SessionSetting.values()) {
       page.append(
           formatEntry(
               setting.key(),
-              "default " + formatAsInlineCode(setting.defaultValue()),
-              setting.documentation()));
+              formatAsInlineCode(setting.defaultValue()),
+              setting
+                  .documentation()
+                  .replace(" " + SITE_DEFAULT, "¹")
+                  .replace(" " + STORED_IN_VIEWS, "²")
+                  .replace("²¹", "¹ ²")));
     }
     page.append(
         """
 
+        ### Settings with a fixed value
+
         Nyala implements only one value of each of the following Hive settings. `SET` accepts another value with a warning,
-        and the value has no effect, unless the entry says otherwise. An invalid value of a setting above is refused, or
-        gives a warning and the default.
+        and the value has no effect, unless the entry says otherwise.
 
         """);
+    page.append(MarkdownTable.formatHeader("keys", "value", "subject"));
+    Map<List<String>, List<String>> keysByCells = new LinkedHashMap<>();
     for (HiveSettings.HiveSetting setting : HiveSettings.all()) {
       String consequence =
           switch (setting.kind()) {
@@ -102,14 +120,19 @@ final class ConfigurationReference {
             case ENCRYPTION -> ". With another value, writes of this format fail";
             case REFUSED -> ". Another value is refused; use the table property";
           };
-      page.append(
-          formatEntry(
-              setting.key(),
-              "only " + formatAsInlineCode(setting.fixedValue()),
-              setting.meaning() + consequence));
+      keysByCells
+          .computeIfAbsent(
+              List.of(formatAsInlineCode(setting.fixedValue()), setting.meaning() + consequence),
+              cells -> new ArrayList<>())
+          .add(setting.key());
     }
+    keysByCells.forEach(
+        (cells, keys) ->
+            page.append(formatEntry(String.join("`, `", keys), cells.get(0), cells.get(1))));
     page.append(
         """
+
+        ### Other settings
 
         The [table properties](properties.md) `orc.*` and `parquet.*` that control how files are written can also be set in a
         session. The session's value applies to tables that do not have the property.
@@ -126,14 +149,25 @@ final class ConfigurationReference {
     page.append(
         "\n## Removed keys\n\nA process refuses a file that contains one of these keys.\n\n");
     for (Map.Entry<String, String> removed : RemovedKeys.all().entrySet()) {
-      page.append(
-          MarkdownList.formatItem(
-              formatAsInlineCode(removed.getKey()) + ": " + removed.getValue()));
+      page.append("- `" + removed.getKey() + "`: " + removed.getValue() + "\n");
     }
     page.append("\nA coordinator accepts these keys, and logs that they have no effect on it.\n\n");
     for (ConfigKey<?> key : KnownKeys.IGNORED_BY_COORDINATOR) {
-      page.append(MarkdownList.formatItem(formatAsInlineCode(key.name())));
+      page.append("- `").append(key.name()).append("`\n");
     }
+  }
+
+  /** Returns a text such as "`6000` ms (1000…120000)". */
+  private static String formatDefaultAndRange(ConfigKey<?> key) {
+    String values =
+        switch (key.type()) {
+          case "number" -> key.range().replace(" to ", "…");
+          case "text", "true or false" -> key.range();
+          default -> key.type();
+        };
+    return key.defaultText().map(text -> formatAsInlineCode(text)).orElse("**required**")
+        + (key.unit().isEmpty() || key.unit().equals("port") ? "" : " " + key.unit())
+        + (values.isEmpty() ? "" : " (" + values + ")");
   }
 
   private static String formatAsInlineCode(String value) {
@@ -141,8 +175,7 @@ final class ConfigurationReference {
   }
 
   private static String formatEntry(String key, String value, String meaning) {
-    return MarkdownList.formatItem("**" + formatAsInlineCode(key) + "**: " + value)
-        + MarkdownList.formatNestedItem(meaning.replace("<", "&lt;"));
+    return MarkdownTable.formatRow(formatAsInlineCode(key), value, meaning.replace("<", "&lt;"));
   }
 
   /** Generates the content of {@code conf/nyala-site.xml.template}. */

@@ -111,7 +111,7 @@ public final class DatabaseStatements {
         .databaseChange(
             SetDatabaseProperties.class,
             "ALTER DATABASE … SET DBPROPERTIES",
-            "alter database default set dbproperties ('k' = 'v')")
+            "alter database default set dbproperties ('team' = 'sales')")
         .allowUnderImpersonation()
         .handle(this::setProperties);
     databases
@@ -141,7 +141,7 @@ public final class DatabaseStatements {
         .handlerRequires(WRITE, UrlObject.class)
         .handle(this::setLocation);
     databases
-        .on(DropDatabase.class, "DROP DATABASE", "drop database default")
+        .on(DropDatabase.class, "DROP DATABASE", "drop database if exists d")
         .runsInRehearsal()
         .allowUnderImpersonation()
         .requiresOnDatabase(DROP, DropDatabase::name)

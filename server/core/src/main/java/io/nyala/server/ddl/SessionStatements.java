@@ -50,7 +50,7 @@ record SessionStatements(
     resources.addTo(session);
     table
         .section(ADMINISTRATION)
-        .on(KillQuery.class, "KILL QUERY", "kill query 'q'")
+        .on(KillQuery.class, "KILL QUERY", "kill query 'query-id'")
         .allowUnderImpersonation()
         .handlerRequires(SERVICEADMIN, ServiceObject.class)
         .handle((context, kill) -> killStatement.compile(context, kill.queryId()));
@@ -62,11 +62,11 @@ record SessionStatements(
         .allowUnderImpersonation()
         .handle((context, show) -> showSettings(context.session().settings(), show.all()));
     session
-        .on(ShowSetting.class, "SET key", "set hive.exec.parallel")
+        .on(ShowSetting.class, "SET key", "set hive.local.time.zone")
         .allowUnderImpersonation()
         .handle((context, show) -> showSetting(context.session().settings(), show.key()));
     session
-        .on(SetSetting.class, "SET key=value", "set hive.exec.parallel=true")
+        .on(SetSetting.class, "SET key=value", "set hive.local.time.zone=Europe/Paris")
         .runsInRehearsal()
         .allowUnderImpersonation()
         .handleInScope(SessionStatements::compileSet);

@@ -107,7 +107,7 @@ final class MaterializedViews {
         .on(
             CreateMaterializedView.class,
             "CREATE MATERIALIZED VIEW",
-            "create materialized view x as select a from t")
+            "create materialized view totals as select b, sum(a) total from t group by b")
         .allowUnderImpersonation()
         .handlerRequires(SELECT, ColumnObject.class)
         .handlerRequires(CREATE, TableObject.class)

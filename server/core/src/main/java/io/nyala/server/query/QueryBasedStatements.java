@@ -228,9 +228,7 @@ final class QueryBasedStatements {
         .on(
             Statement.LoadData.class,
             "LOAD DATA INPATH",
-            "load data inpath '/data/in' into table t inputformat"
-                + " 'org.apache.hadoop.mapred.TextInputFormat' serde"
-                + " 'org.apache.hadoop.hive.serde2.lazy.LazySimpleSerDe'")
+            "load data inpath '/data/in' into table docs")
         .form("LOAD DATA LOCAL INPATH", "load data local inpath '/tmp/in' into table u")
         .allowUnderImpersonation()
         .handlerRequires(READ, UrlObject.class)
@@ -285,7 +283,7 @@ final class QueryBasedStatements {
         .on(
             WithComputedPartitions.class,
             "PARTITION (…) with constant expressions",
-            "alter table t drop if exists partition (p < upper('a'))")
+            "alter table t drop if exists partition (p < cast(date_sub(current_date, 30) as string))")
         .allowUnderImpersonation()
         .handlerRequires(ALTER, TableObject.class)
         .handlerRequires(

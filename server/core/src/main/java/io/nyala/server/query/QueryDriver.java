@@ -221,7 +221,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
         .on(
             SessionStatement.Prepare.class,
             "PREPARE … FROM",
-            "prepare p from select a from t where a = ?")
+            "prepare q from select a from t where a = ?")
         // Impersonation support of the prepared statement is checked separately, when that
         // statement is compiled.
         .allowUnderImpersonation()

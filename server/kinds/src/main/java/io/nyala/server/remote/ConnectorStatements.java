@@ -100,7 +100,10 @@ final class ConnectorStatements {
         .handlerRequires(READ, UrlObject.class)
         .handle(this::compileCreate);
     declareAlterForm(
-            section, SetConnectorProperties.class, "DCPROPERTIES", "dcproperties ('k'='v')")
+            section,
+            SetConnectorProperties.class,
+            "DCPROPERTIES",
+            "dcproperties ('hive.sql.dbcp.username'='etl')")
         .handle(
             (context, set) ->
                 compileAlter(

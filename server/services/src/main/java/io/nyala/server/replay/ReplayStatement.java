@@ -43,7 +43,7 @@ public record ReplayStatement(
         .on(
             ShowReplayBundle.class,
             "SHOW REPLAY BUNDLE FOR 'query id'",
-            "show replay bundle for 'q'")
+            "show replay bundle for 'query-id'")
         .allowUnderImpersonation()
         .handlerRequires(AccessAction.ANY, TableObject.class)
         .handlerRequires(AccessAction.SELECT, TableObject.class)

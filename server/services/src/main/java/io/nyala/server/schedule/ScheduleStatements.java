@@ -2,6 +2,8 @@ package io.nyala.server.schedule;
 
 import static io.nyala.server.statement.StatementSection.SCHEDULES;
 import static io.nyala.spi.security.AccessAction.ALL;
+import static io.nyala.spi.security.AccessAction.ALTER;
+import static io.nyala.spi.security.AccessAction.SELECT;
 import static io.nyala.spi.security.AccessAction.SERVICEADMIN;
 
 import io.nyala.planner.parser.ScheduleStatement.AlterSchedule;
@@ -27,6 +29,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessContext;
+import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.ServiceObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.UserIdentity;
@@ -78,13 +81,16 @@ public final class ScheduleStatements {
         .on(
             CreateSchedule.class,
             "CREATE SCHEDULED QUERY",
-            "create scheduled query s every 10 minutes as select 1")
+            "create scheduled query s every 10 minutes as alter materialized view mv rebuild")
         .form(
             "CREATE SCHEDULED QUERY … EXECUTED AS",
-            "create scheduled query s cron '0 0 * * * ? *' executed as 'etl' as select 1")
+            "create scheduled query s cron '0 0 * * * ? *' executed as 'etl' as alter materialized view mv rebuild")
         .allowUnderImpersonation()
         .handlerRequires(SERVICEADMIN, ServiceObject.class)
         .handlerRequires(ALL, TableObject.class)
+        // compiling the scheduled statement checks that statement's rights, such as these
+        .handlerRequires(ALTER, TableObject.class)
+        .handlerRequires(SELECT, ColumnObject.class)
         .handleInScope(handlers::compileCreate);
     section
         .on(AlterSchedule.class, "ALTER SCHEDULED QUERY", "alter scheduled query s disable")

@@ -208,7 +208,7 @@ public final class AlterStatements {
         .change(
             SetProperties.class,
             "ALTER TABLE … SET TBLPROPERTIES",
-            "alter table u set tblproperties ('k' = 'v')")
+            "alter table u set tblproperties ('team' = 'sales')")
         .form("ALTER TABLE … SORT BY", "alter table u sort by (a)")
         .form("COMMENT ON TABLE, VIEW", "comment on table u is 'text'")
         .allowUnderImpersonation()
@@ -226,7 +226,7 @@ public final class AlterStatements {
         .change(
             UnsetProperties.class,
             "ALTER TABLE … UNSET TBLPROPERTIES",
-            "alter table u unset tblproperties if exists ('k')")
+            "alter table u unset tblproperties if exists ('team')")
         .allowUnderImpersonation()
         .allowedOnMaterializedViews()
         .withoutSelectCheckOnAllColumns()
@@ -306,7 +306,7 @@ public final class AlterStatements {
         .change(
             ChangeColumn.class,
             "ALTER TABLE … CHANGE COLUMN",
-            "alter table u change column a a bigint")
+            "alter table u change column a amount bigint")
         .allowUnderImpersonation()
         .handlerRequires(SELECT, TableObject.class)
         .handle(columnChanges::compileChangeColumn);
@@ -362,7 +362,7 @@ public final class AlterStatements {
         .change(
             SetSerdeProperties.class,
             "ALTER TABLE … SET SERDEPROPERTIES",
-            "alter table u set serdeproperties ('k' = 'v')")
+            "alter table u set serdeproperties ('field.delim' = ',')")
         .form(
             "ALTER TABLE … SET ROW FORMAT",
             "alter table u set row format delimited fields terminated by ','")
@@ -373,7 +373,7 @@ public final class AlterStatements {
         .change(
             UnsetSerdeProperties.class,
             "ALTER TABLE … UNSET SERDEPROPERTIES",
-            "alter table u unset serdeproperties ('k')")
+            "alter table u unset serdeproperties ('field.delim')")
         .allowUnderImpersonation()
         .handle(storageChanges.handlerFor(StorageChanges::unsetSerdeProperties));
     tables

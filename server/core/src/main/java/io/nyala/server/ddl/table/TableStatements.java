@@ -120,7 +120,10 @@ public final class TableStatements {
   public void addTo(StatementRegistry table, ExpressionChecks expressionChecks) {
     Section section = table.section(TABLES);
     section
-        .on(CreateTable.class, "CREATE [EXTERNAL] TABLE", "create table n (a int)")
+        .on(
+            CreateTable.class,
+            "CREATE [EXTERNAL] TABLE",
+            "create table n (a int, b string) partitioned by (p string) clustered by (a) into 8 buckets stored as orc")
         .form("CREATE TABLE … LOCATION", "create external table n (a int) location '/data/n'")
         .form(
             "CREATE TABLE … STORED BY ICEBERG",

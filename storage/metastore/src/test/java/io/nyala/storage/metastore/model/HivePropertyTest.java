@@ -10,7 +10,10 @@ import io.nyala.storage.metastore.model.HiveProperty.Treatment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.orc.OrcConf;
 import org.junit.jupiter.api.Test;
@@ -93,26 +96,36 @@ class HivePropertyTest {
 
             These table properties have a meaning in Hive. They can be set in TBLPROPERTIES or SERDEPROPERTIES; if both contain
             a property, TBLPROPERTIES wins. A refused property cannot be set. An existing table that has one can be read if
-            this does not make results wrong. All other properties are free text.
-
-            | property | support | meaning |
-            |---|---|---|
+            this does not make results wrong. All other properties are free text. A name with `*` stands for the properties that
+            match it and are not listed themselves.
             """);
-    for (HiveProperty property : HiveProperty.ALL) {
-      String state =
-          switch (property.treatment()) {
-            case HONOURED -> "works";
-            case STORED_WITHOUT_EFFECT -> "without effect";
-            case REFUSED ->
-                property.acceptedValue().isEmpty()
-                    ? "refused"
-                    : "refused unless `" + property.acceptedValue() + "`";
-          };
-      page.append("| `%s` | %s | %s |%n".formatted(property.name(), state, property.note()));
-    }
+    page.append(section("Supported properties", Treatment.HONOURED));
+    page.append(section("Properties without effect", Treatment.STORED_WITHOUT_EFFECT));
+    page.append(section("Refused properties", Treatment.REFUSED));
     if (Boolean.getBoolean("nyala.reference.rewrite")) {
       Files.writeString(PAGE, page);
     }
     assertThat(PAGE).hasContent(page.toString());
+  }
+
+  /** Properties with the same note share a row. */
+  private static String section(String heading, Treatment treatment) {
+    Map<String, List<String>> namesByNote = new LinkedHashMap<>();
+    for (HiveProperty property : HiveProperty.ALL) {
+      if (property.treatment() == treatment) {
+        String accepted = property.acceptedValue();
+        namesByNote
+            .computeIfAbsent(property.note(), note -> new ArrayList<>())
+            .add(
+                "`"
+                    + property.name()
+                    + (accepted.isEmpty() ? "`" : "`, unless `" + accepted + "`"));
+      }
+    }
+    StringBuilder text = new StringBuilder("\n## " + heading + "\n\n");
+    text.append("| property | meaning |\n|---|---|\n");
+    namesByNote.forEach(
+        (note, names) -> text.append("| " + String.join(", ", names) + " | " + note + " |\n"));
+    return text.toString();
   }
 }
