@@ -44,6 +44,7 @@ class LifecycleTest {
     assertThat(run("sandbox", "status", "--data-dir", root.toString())).isEqualTo(3);
 
     interruptedWhileItBoots(directory.resolve("sandbox"));
+    showsResultsBeforeItLoadsTpch(directory.resolve("new-sandbox"));
     interruptedOnTour(root, scale);
 
     sandbox.start(TestSandbox.options(), StartupProgress.SILENT);
@@ -70,6 +71,20 @@ class LifecycleTest {
       quickstart.interrupt();
       assertThat(quickstart.finish()).isNotZero();
       assertThat(quickstart.output()).contains("Stopping the sandbox");
+      assertThat(processesOf(root)).isEmpty();
+    }
+  }
+
+  private void showsResultsBeforeItLoadsTpch(Path root) throws IOException, InterruptedException {
+    try (LauncherProcess quickstart =
+        LauncherProcess.start(directory, "quickstart", "--data-dir", root.toString())) {
+      quickstart.await("Loading TPC-H").interrupt();
+      assertThat(quickstart.finish()).isNotZero();
+      assertThat(quickstart.output())
+          .containsSubsequence(
+              "11 policies", "New York", "The auditor may not write", "Loading TPC-H")
+          .doesNotContain("UNEXPECTED");
+      assertThat(root.resolve("loaded")).doesNotExist();
       assertThat(processesOf(root)).isEmpty();
     }
   }

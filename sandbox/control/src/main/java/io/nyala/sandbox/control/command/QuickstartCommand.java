@@ -1,10 +1,16 @@
 package io.nyala.sandbox.control.command;
 
+import io.nyala.cli.HomeDirectory;
+import io.nyala.cli.archive.ClassArchive;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxOptions;
 import io.nyala.sandbox.control.SandboxStatus;
 import io.nyala.sandbox.control.data.SampleData;
 import io.nyala.sandbox.control.tour.GuidedTour;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,19 +54,57 @@ final class QuickstartCommand implements Callable<Integer> {
     System.out.println("Starting the sandbox in " + sandbox.layout().root());
     ConsoleProgress progress = new ConsoleProgress(System.out);
     sandbox.start(options, progress);
-    System.out.println("Loading sample data, TPC-H at scale " + scale);
-    new SampleData(sandbox).load(scale, progress);
-    boolean tourSucceeded = skipsTour || new GuidedTour(sandbox, System.out).run();
+    boolean tourSucceeded = loadDataAndShowTour(sandbox, progress);
     StatusPage.print(SandboxStatus.of(sandbox), System.out);
     if (keepsSandboxRunning) {
       Runtime.getRuntime().removeShutdownHook(hook);
       System.out.println(
           "The sandbox keeps running in the background. To stop it, run: bin/nyala sandbox stop");
+      prepareClone(sandbox);
       return tourSucceeded ? 0 : 1;
     }
     System.out.println("Press Ctrl-C to stop the sandbox. Its data is kept.");
+    prepareClone(sandbox);
     sandbox.awaitAllProcessesExit();
     System.out.println("The sandbox has stopped.");
     return 0;
+  }
+
+  /** Shows the first steps of the tour before it loads TPC-H, which takes most of the time. */
+  private boolean loadDataAndShowTour(Sandbox sandbox, ConsoleProgress progress)
+      throws IOException, InterruptedException, SQLException {
+    SampleData data = new SampleData(sandbox);
+    GuidedTour tour = new GuidedTour(sandbox, System.out);
+    System.out.println("Loading sample data");
+    boolean isLoading = data.startLoading(scale, progress);
+    if (!skipsTour) {
+      tour.runFirstSteps();
+    }
+    if (isLoading) {
+      System.out.printf("%nLoading TPC-H at scale %s%n", scale);
+      data.finishLoading(scale, progress);
+    }
+    return skipsTour || tour.runRemainingSteps();
+  }
+
+  /**
+   * Runs {@code nyala prepare} if {@code bin/nyala} has built this distribution from a clone and
+   * its archives are out of date. A failure is ignored, because Nyala works without the archives.
+   */
+  private static void prepareClone(Sandbox sandbox) throws IOException, InterruptedException {
+    Path home = HomeDirectory.path();
+    if (Files.notExists(home.resolve(".built"))) {
+      return;
+    }
+    for (String library : ClassArchive.LIBRARIES) {
+      if (!new ClassArchive(home, library).isUpToDate()) {
+        System.out.println("The sandbox is ready for use. Creating archives for faster starts ...");
+        new ProcessBuilder(sandbox.launcherScript().toString(), "prepare")
+            .inheritIO()
+            .start()
+            .waitFor();
+        return;
+      }
+    }
   }
 }

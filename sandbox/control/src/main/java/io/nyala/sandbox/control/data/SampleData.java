@@ -15,6 +15,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 
 /**
  * Loads sample policies and data into a running sandbox, Nyala's local test cluster. This class
@@ -38,9 +40,16 @@ public final class SampleData {
           "10-analyst-masked-other",
           "11-service");
 
-  static final List<String> SQL_SCRIPT_NAMES =
-      List.of(
-          "1-travel-sources", "2-travel-flights", "3-tpch-text", "4-tpch-orc", "5-tpch-statistics");
+  /**
+   * Number of policies that are saved before the first table is created. Two of them give the ETL
+   * account its rights. Saving the third waits until the coordinator polls for policies, because
+   * the policy admin asks the coordinator whether the objects that a policy names exist.
+   */
+  private static final int POLICIES_BEFORE_TABLES = 3;
+
+  static final List<String> TRAVEL_SCRIPT_NAMES = List.of("1-travel-sources", "2-travel-flights");
+  static final List<String> TPCH_SCRIPT_NAMES =
+      List.of("3-tpch-text", "4-tpch-orc", "5-tpch-statistics");
 
   private final Sandbox sandbox;
 
@@ -56,35 +65,94 @@ public final class SampleData {
    */
   public boolean load(double scale, StartupProgress progress)
       throws IOException, InterruptedException, SQLException {
+    long begin = System.nanoTime();
+    if (!startLoading(scale, progress)) {
+      return false;
+    }
+    finishLoading(scale, progress);
+    progress.onStepDone("sample data loaded", elapsedSince(begin));
+    return true;
+  }
+
+  /**
+   * Loads the policies and the database {@code travel}, unless all data is already loaded at this
+   * scale.
+   *
+   * @return whether anything was loaded. If so, the caller must call {@link #finishLoading}.
+   */
+  public boolean startLoading(double scale, StartupProgress progress)
+      throws IOException, InterruptedException, SQLException {
     if (scale <= 0 || scale > 100) {
       throw new IllegalArgumentException(
           "Scale "
               + scale
               + " is out of range. Use a scale factor above 0 and up to 100, such as 0.1");
     }
-    Path marker = sandbox.layout().root().resolve("loaded");
+    Path marker = markerFile();
     if (Files.exists(marker) && Files.readString(marker).trim().equals(Double.toString(scale))) {
       progress.onStepDone("sample data is loaded already", Duration.ZERO);
       return false;
     }
     Files.deleteIfExists(marker);
-    long begin = System.nanoTime();
-    loadPolicies(progress);
-    loadFiles(scale, progress);
-    loadTables(progress);
-    Files.writeString(marker, Double.toString(scale));
-    progress.onStepDone("sample data loaded", elapsedSince(begin));
+    loadPoliciesAndTravel(progress);
     return true;
+  }
+
+  /** Loads TPC-H, and records that the sample data is complete. */
+  public void finishLoading(double scale, StartupProgress progress)
+      throws IOException, InterruptedException, SQLException {
+    long begin = System.nanoTime();
+    SampleFiles files = new SampleFiles(sandbox);
+    files.generateTpch(scale);
+    files.generateOrdersOnOneRack();
+    progress.onStepDone("TPC-H files generated in HDFS", elapsedSince(begin));
+    runScripts(TPCH_SCRIPT_NAMES, progress);
+    Files.writeString(markerFile(), Double.toString(scale));
+  }
+
+  private Path markerFile() {
+    return sandbox.layout().root().resolve("loaded");
+  }
+
+  /** Saves most policies while it creates the tables, because each policy waits for a poll. */
+  private void loadPoliciesAndTravel(StartupProgress progress)
+      throws IOException, InterruptedException, SQLException {
+    long begin = System.nanoTime();
+    applyPolicies(POLICY_NAMES.subList(0, POLICIES_BEFORE_TABLES));
+    FutureTask<Void> otherPolicies =
+        new FutureTask<>(
+            () -> {
+              applyPolicies(POLICY_NAMES.subList(POLICIES_BEFORE_TABLES, POLICY_NAMES.size()));
+              progress.onStepDone(POLICY_NAMES.size() + " policies", elapsedSince(begin));
+              return null;
+            });
+    long uploadBegin = System.nanoTime();
+    SampleFiles files = new SampleFiles(sandbox);
+    new Thread(otherPolicies, "sample-policies").start();
+    try {
+      files.uploadCsvFiles();
+      progress.onStepDone("CSV files uploaded to HDFS", elapsedSince(uploadBegin));
+      runScripts(TRAVEL_SCRIPT_NAMES, progress);
+      otherPolicies.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+    } finally {
+      otherPolicies.cancel(true);
+    }
   }
 
   /** Loads only the policies. Replaces policies with the same names. */
   public void loadPolicies(StartupProgress progress) throws IOException, InterruptedException {
     long begin = System.nanoTime();
-    SandboxPolicies client = new SandboxPolicies(sandbox);
-    for (String policy : POLICY_NAMES) {
-      client.apply(readPolicyJson(policy));
-    }
+    applyPolicies(POLICY_NAMES);
     progress.onStepDone(POLICY_NAMES.size() + " policies", elapsedSince(begin));
+  }
+
+  private void applyPolicies(List<String> names) throws IOException, InterruptedException {
+    SandboxPolicies client = new SandboxPolicies(sandbox);
+    for (String name : names) {
+      client.apply(readPolicyJson(name));
+    }
   }
 
   static String readPolicyJson(String name) throws IOException {
@@ -98,19 +166,6 @@ public final class SampleData {
     }
   }
 
-  /** Loads only the CSV files and the generated TPC-H files into HDFS, without creating tables. */
-  public void loadFiles(double scale, StartupProgress progress)
-      throws IOException, InterruptedException {
-    long begin = System.nanoTime();
-    SampleFiles files = new SampleFiles(sandbox);
-    files.uploadCsvFiles();
-    progress.onStepDone("CSV files uploaded to HDFS", elapsedSince(begin));
-    begin = System.nanoTime();
-    files.generateTpch(scale);
-    files.generateOrdersOnOneRack();
-    progress.onStepDone("TPC-H files generated in HDFS", elapsedSince(begin));
-  }
-
   /**
    * Writes the password of the sandbox's database into a credential store in HDFS, under the name
    * of the database as the alias. Returns the URL of the store.
@@ -121,12 +176,12 @@ public final class SampleData {
             SampleDatabase.NAME, new SampleDatabase(sandbox.layout(), sandbox.ports()).password());
   }
 
-  /** Creates only the tables. {@link #loadFiles} must already have written the files to HDFS. */
-  public void loadTables(StartupProgress progress) throws IOException, SQLException {
+  private void runScripts(List<String> names, StartupProgress progress)
+      throws IOException, SQLException {
     KerberosUser etl = KerberosUser.login(sandbox, SandboxPrincipals.ETL);
     try (Connection connection = etl.connect("default");
         Statement statement = connection.createStatement()) {
-      for (String name : SQL_SCRIPT_NAMES) {
+      for (String name : names) {
         long begin = System.nanoTime();
         SqlScript script = SqlScript.read("sql/" + name + ".sql");
         for (String sql : script.statements()) {

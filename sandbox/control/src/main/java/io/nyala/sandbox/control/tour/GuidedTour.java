@@ -35,12 +35,25 @@ public final class GuidedTour {
 
   /** Runs all steps. Returns whether every result was as expected. */
   public boolean run() throws IOException, InterruptedException, SQLException {
+    runFirstSteps();
+    return runRemainingSteps();
+  }
+
+  /** Runs the steps that need only the policies and the database {@code travel}. */
+  public void runFirstSteps() throws IOException, InterruptedException, SQLException {
     printer.printHeading("1. The administrator sees everything");
     runAs(SandboxPrincipals.ADMINISTRATOR, this::showAdministrator);
     printer.printHeading("2. The analyst sees only what policies allow");
     runAs(SandboxPrincipals.ANALYST, this::showAnalyst);
     printer.printHeading("3. The auditor may read everything and write nothing");
     runAs(SandboxPrincipals.AUDITOR, this::showAuditor);
+  }
+
+  /**
+   * Runs the steps after {@link #runFirstSteps}, which need all sample data. Returns whether every
+   * result of the whole tour was as expected.
+   */
+  public boolean runRemainingSteps() throws IOException, InterruptedException, SQLException {
     printer.printHeading("4. Queries skip data, and run close to the data that they read");
     runAs(SandboxPrincipals.ETL, this::showPruning);
     printer.printHeading("5. Rows can be changed, and old versions stay readable");

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SampleDataTest {
@@ -24,7 +26,9 @@ class SampleDataTest {
 
   @Test
   void everyScriptIsThere() throws IOException {
-    for (String name : SampleData.SQL_SCRIPT_NAMES) {
+    List<String> names = new ArrayList<>(SampleData.TRAVEL_SCRIPT_NAMES);
+    names.addAll(SampleData.TPCH_SCRIPT_NAMES);
+    for (String name : names) {
       SqlScript script = SqlScript.read("sql/" + name + ".sql");
       assertThat(script.title()).isNotBlank();
       assertThat(script.statements()).isNotEmpty();
