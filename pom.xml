@@ -598,66 +598,24 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
+        <!-- Maven only adds jars to these places, so the versions of earlier builds would stay beside the new ones. -->
+        <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
-            <id>rules</id>
-            <goals><goal>enforce</goal></goals>
-            <phase>validate</phase>
+            <id>earlier-jars</id>
+            <goals><goal>clean</goal></goals>
+            <phase>prepare-package</phase>
             <configuration>
-              <rules>
-                <requireJavaVersion><version>[17,)</version></requireJavaVersion>
-                <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
-                <dependencyConvergence/>
-                <bannedDependencies>
-                  <message>One logging binding only, and never hadoop-common beside hadoop-client-api.</message>
-                  <excludes>
-                    <exclude>log4j:log4j</exclude>
-                    <exclude>ch.qos.reload4j:*</exclude>
-                    <exclude>org.slf4j:slf4j-reload4j</exclude>
-                    <exclude>org.slf4j:slf4j-log4j12</exclude>
-                    <exclude>ch.qos.logback:*</exclude>
-                    <exclude>org.openjdk.nashorn:*</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes><include>dependency/*.jar</include><include>nyala/lib/*/*.jar</include><include>nyala-*.jar</include></includes>
+                  <excludes><exclude>${project.build.finalName}.jar</exclude><exclude>${project.build.finalName}-tests.jar</exclude></excludes>
+                </fileset>
+              </filesets>
             </configuration>
           </execution>
-          <execution>
-            <id>duplicate-classes</id>
-            <goals><goal>enforce</goal></goals>
-            <phase>validate</phase>
-            <configuration>
-              <rules>
-                <banDuplicateClasses>
-                  <ignoreClasses>
-                    <ignoreClass>module-info</ignoreClass>
-                    <!-- annotations only; hadoop-shaded-guava carries a copy, and two Hadoop jars share a package -->
-                    <ignoreClass>org.jspecify.annotations.*</ignoreClass>
-                    <ignoreClass>*.package-info</ignoreClass>
-                    <ignoreClass>META-INF.versions.*</ignoreClass>
-                    <!-- each of Parquet's jars carries its own copy, the same bytes -->
-                    <ignoreClass>shaded.parquet.it.unimi.dsi.fastutil.*</ignoreClass>
-                  </ignoreClasses>
-                  <scopes><scope>compile</scope><scope>runtime</scope></scopes>
-                  <findAllDuplicates>true</findAllDuplicates>
-                </banDuplicateClasses>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution><goals><goal>check</goal></goals><phase>process-sources</phase></execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <executions>
-          <execution><id>gates</id><goals><goal>check</goal></goals><phase>process-sources</phase></execution>
         </executions>
       </plugin>
     </plugins>
@@ -665,10 +623,74 @@
 
   <profiles>
     <profile>
+      <!-- -Dfast leaves out the formatter, Error Prone, and the import and class path rules: the inner loop of a developer -->
       <id>gates</id>
       <activation><property><name>!fast</name></property></activation>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>rules</id>
+                <goals><goal>enforce</goal></goals>
+                <phase>validate</phase>
+                <configuration>
+                  <rules>
+                    <requireJavaVersion><version>[17,)</version></requireJavaVersion>
+                    <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
+                    <dependencyConvergence/>
+                    <bannedDependencies>
+                      <message>One logging binding only, and never hadoop-common beside hadoop-client-api.</message>
+                      <excludes>
+                        <exclude>log4j:log4j</exclude>
+                        <exclude>ch.qos.reload4j:*</exclude>
+                        <exclude>org.slf4j:slf4j-reload4j</exclude>
+                        <exclude>org.slf4j:slf4j-log4j12</exclude>
+                        <exclude>ch.qos.logback:*</exclude>
+                        <exclude>org.openjdk.nashorn:*</exclude>
+                      </excludes>
+                    </bannedDependencies>
+                  </rules>
+                </configuration>
+              </execution>
+              <execution>
+                <id>duplicate-classes</id>
+                <goals><goal>enforce</goal></goals>
+                <phase>validate</phase>
+                <configuration>
+                  <rules>
+                    <banDuplicateClasses>
+                      <ignoreClasses>
+                        <ignoreClass>module-info</ignoreClass>
+                        <!-- annotations only; hadoop-shaded-guava carries a copy, and two Hadoop jars share a package -->
+                        <ignoreClass>org.jspecify.annotations.*</ignoreClass>
+                        <ignoreClass>*.package-info</ignoreClass>
+                        <ignoreClass>META-INF.versions.*</ignoreClass>
+                        <!-- each of Parquet's jars carries its own copy, the same bytes -->
+                        <ignoreClass>shaded.parquet.it.unimi.dsi.fastutil.*</ignoreClass>
+                      </ignoreClasses>
+                      <scopes><scope>compile</scope><scope>runtime</scope></scopes>
+                      <findAllDuplicates>true</findAllDuplicates>
+                    </banDuplicateClasses>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution><goals><goal>check</goal></goals><phase>process-sources</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <executions>
+              <execution><id>gates</id><goals><goal>check</goal></goals><phase>process-sources</phase></execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
@@ -697,14 +719,51 @@
       </build>
     </profile>
     <profile>
-      <!-- -Dfast: the inner loop of a developer, without formatter, Error Prone, import and class path rules -->
-      <id>fast</id>
-      <activation><property><name>fast</name></property></activation>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-        <checkstyle.skip>true</checkstyle.skip>
-        <enforcer.skip>true</enforcer.skip>
-      </properties>
+      <!-- -Dmaven.test.skip, as bin/nyala builds. A goal that skips itself would still download the libraries of the tests.
+           The dependency plugin resolves them too, so modules that use it declare test jars in a profile "tests". -->
+      <id>no-tests</id>
+      <activation><property><name>maven.test.skip</name><value>true</value></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions><execution><id>default-testResources</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions><execution><id>default-testCompile</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <!-- the execution of test-jar, which has no id in the modules -->
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions><execution><id>default</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <!-- Makes the next build compile the tests again. It would not notice that this build has changed the classes they use. -->
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>compiled-tests</id>
+                <goals><goal>clean</goal></goals>
+                <phase>initialize</phase>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}/maven-status</directory>
+                      <includes><include>**/testCompile/*/inputFiles.lst</include></includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- -Pslow: adds the slow tests -->

@@ -27,7 +27,6 @@
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><scope>runtime</scope></dependency>
 
-    <dependency><groupId>io.nyala</groupId><artifactId>nyala-security</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kerby</groupId><artifactId>kerb-simplekdc</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
@@ -55,6 +54,7 @@
             <phase>process-test-resources</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
+              <skip>${maven.test.skip}</skip>
               <outputDirectory>${project.build.directory}/clients</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>org.apache.ranger</groupId><artifactId>ranger-intg</artifactId><version>${ranger.client.version}</version></artifactItem>
@@ -85,4 +85,13 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
+      <dependencies>
+        <dependency><groupId>io.nyala</groupId><artifactId>nyala-security</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -51,6 +51,7 @@
             <phase>process-test-resources</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
+              <skip>${maven.test.skip}</skip>
               <outputDirectory>${project.build.directory}/clients</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>org.apache.hive</groupId><artifactId>hive-jdbc</artifactId><version>${beeline.version}</version><classifier>standalone</classifier></artifactItem>
