@@ -11,6 +11,7 @@ import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -59,11 +60,13 @@ final class StagedEvaluator implements ExpressionEvaluator {
     long createdBytes = 0;
     for (int i = 0; i < firstStageParts.size(); i++) {
       Vector part = firstStageParts.get(i).project(batch, rows, count);
-      columns[inputColumnCount + i] = part;
-      if (part.retainedBytes() >= MIN_MEASURED_BYTES) {
+      // Equal calls return the same vector, which counts once.
+      if (part.retainedBytes() >= MIN_MEASURED_BYTES
+          && Arrays.stream(columns).noneMatch(earlier -> earlier == part)) {
         createdBytes += ValueSizeEstimates.ownedBytes(part);
         BytesBuilder.checkGroupSize(createdBytes);
       }
+      columns[inputColumnCount + i] = part;
     }
     for (int column : referencedColumns) {
       columns[column] =

@@ -9,12 +9,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The large buffers that one thread needs while it evaluates expressions for a batch. No memory
  * pool knows them, and {@link BytesBuilder#MAX_GROUP_BYTES} limits them only per thread. All
- * threads of the process therefore share a budget. One thread at a time may exceed it; the others
- * wait until a batch is done. No query fails because of the budget.
+ * threads of the process therefore share a budget for what exceeds {@link #FREE_BYTES}. One thread
+ * at a time may exceed the budget; the others wait until a batch is done. No query fails because of
+ * the budget.
  */
 public final class WorkingMemory implements AutoCloseable {
   /** A part of the heap that the default limits of queries and caches leave free. */
   static final long BUDGET_BYTES = Runtime.getRuntime().maxMemory() / 10;
+
+  /** Each thread gets this much without waiting, so that no query can stall ordinary batches. */
+  static final int FREE_BYTES = 8 << 20;
 
   /** A buffer that grows by less is not counted, so ordinary batches touch no shared state. */
   private static final int MIN_COUNTED_BYTES = 1 << 20;
@@ -25,6 +29,7 @@ public final class WorkingMemory implements AutoCloseable {
   private static final ThreadLocal<@Nullable WorkingMemory> CURRENT = new ThreadLocal<>();
 
   private final CancellationToken cancellation;
+  private long freeBytes = FREE_BYTES;
   private long usedBytes;
   private boolean exceedsBudget;
 
@@ -64,6 +69,10 @@ public final class WorkingMemory implements AutoCloseable {
   }
 
   private boolean tryTakeFromBudget(long bytes) {
+    if (bytes <= freeBytes) {
+      freeBytes -= bytes;
+      return true;
+    }
     long before =
         USED_BYTES.getAndUpdate(used -> used + bytes > BUDGET_BYTES ? used : used + bytes);
     boolean fits = before + bytes <= BUDGET_BYTES;

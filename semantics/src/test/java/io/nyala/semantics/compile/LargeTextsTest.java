@@ -195,7 +195,16 @@ class LargeTextsTest {
     return bytes;
   }
 
-  /** The condition of a join cannot be evaluated again with fewer rows. */
+  @Test
+  void aPartThatIsMentionedOftenCountsOnce() {
+    String mentions = String.join(", ", Collections.nCopies(40, "split(t, ',')[1]"));
+    BatchProcessor processor = processorOfText("length(coalesce(" + mentions + "))");
+    int length = BytesBuilder.MAX_BYTES / 32;
+    VectorBatch result =
+        processor.project(texts(2, "a," + "b".repeat(length)), new int[] {0, 1}, 2);
+    assertThat(Literals.readValue(result.column(0), 1, DataType.INT)).hasToString("" + length);
+  }
+
   @Test
   void valuesOfJsonPathsNeedNotFitTogether() {
     String document = "{\"a\":\"" + "x".repeat(BytesBuilder.MAX_BYTES / 100) + "\",\"b\":\"y\"}";

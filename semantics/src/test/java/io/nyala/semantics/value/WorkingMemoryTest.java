@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 final class WorkingMemoryTest {
-  private static final int LARGE = 2 << 20;
+  private static final int LARGE = WorkingMemory.FREE_BYTES + (1 << 20);
 
   /** Builds a text on another thread. Returns when that thread has ended or waits for room. */
   private static Future<Long> startText(int length, CancellationToken cancellation) {
@@ -64,6 +64,7 @@ final class WorkingMemoryTest {
       WorkingMemory.awaitRoom(LARGE);
       WorkingMemory.open(running).close();
       assertThat(startText(1000, running).get()).isEqualTo(1000);
+      assertThat(startText(2 << 20, running).get()).isEqualTo(2 << 20);
       waiting = startText(LARGE, running);
       CancellationToken cancellation = new CancellationToken();
       Future<Long> cancelled = startText(LARGE, cancellation);

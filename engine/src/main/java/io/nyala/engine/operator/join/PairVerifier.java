@@ -1,8 +1,11 @@
 package io.nyala.engine.operator.join;
 
+import io.nyala.engine.column.BatchConcatenation;
 import io.nyala.engine.column.DecodedColumn;
 import io.nyala.engine.column.NullMatch;
 import io.nyala.engine.expression.ColumnEvaluator;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.LongVector;
@@ -11,6 +14,7 @@ import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,6 +163,25 @@ final class PairVerifier {
               types.get(i).physical(),
               () -> table.rows().column(column).gather(right, count));
     }
-    return DecodedColumn.of(condition.evaluate(new VectorBatch(count, columns)));
+    return DecodedColumn.of(evaluateInParts(condition, new VectorBatch(count, columns)));
+  }
+
+  /** Evaluates the condition, for half of the pairs at a time if its texts are too large. */
+  static Vector evaluateInParts(ColumnEvaluator condition, VectorBatch pairs) {
+    try {
+      return condition.evaluate(pairs);
+    } catch (NyalaException e) {
+      if (e.code() != ErrorCode.BATCH_TOO_LARGE || pairs.size() < 2) {
+        throw e;
+      }
+    }
+    int half = pairs.size() / 2;
+    List<VectorBatch> results =
+        Stream.of(
+                Selection.selectRange(pairs, 0, half),
+                Selection.selectRange(pairs, half, pairs.size() - half))
+            .map(part -> new VectorBatch(part.size(), evaluateInParts(condition, part)))
+            .toList();
+    return BatchConcatenation.concatenate(results).column(0);
   }
 }
