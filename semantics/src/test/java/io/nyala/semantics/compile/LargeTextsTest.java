@@ -197,7 +197,7 @@ class LargeTextsTest {
 
   @Test
   void aPartThatIsMentionedOftenCountsOnce() {
-    String mentions = String.join(", ", Collections.nCopies(40, "split(t, ',')[1]"));
+    String mentions = String.join(", ", Collections.nCopies(40, "index(split(t, ','), 1)"));
     BatchProcessor processor = processorOfText("length(coalesce(" + mentions + "))");
     int length = BytesBuilder.MAX_BYTES / 32;
     VectorBatch result =
