@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -152,18 +153,22 @@ final class DocumentationTest {
   @Test
   void manualIsShort() throws IOException {
     assertThat(countWords("| a | b-c |\n\n  `d`\te.\n")).isEqualTo(7);
-    long reference = countWordsBelow("docs/reference");
-    long written = countWordsBelow("docs") - reference;
+    long written =
+        countWordsBelow("docs", page -> page) - countWordsBelow("docs/reference", page -> page);
+    // The references are tables, in which every fifth "word" would be a bar between cells.
+    long reference =
+        countWordsBelow("docs/reference", page -> page.replaceAll("(?<!\\S)\\|(?!\\S)", ""));
     assertAll(
         () -> assertThat(written).as("words of written pages").isBetween(1L, MAX_WRITTEN_WORDS),
         () -> assertThat(reference).as("words of references").isBetween(1L, MAX_REFERENCE_WORDS));
   }
 
-  private static long countWordsBelow(String directory) throws IOException {
+  private static long countWordsBelow(String directory, UnaryOperator<String> counted)
+      throws IOException {
     long words = 0;
     for (Path page : pages()) {
       if (page.startsWith(TOP.resolve(directory))) {
-        words += countWords(Files.readString(page));
+        words += countWords(counted.apply(Files.readString(page)));
       }
     }
     return words;
