@@ -42,7 +42,7 @@ final class RatioChart {
         WIDTH, bottom + 32);
     add("<title>Ratios of CPU time</title>");
     add("<rect width='100%%' height='100%%' rx='6' fill='#f6f8fa'/>");
-    addText(LABEL_END, 26, "end", "Ratio of CPU time");
+    addText(LABEL_END, 26, "end", "CPU time of Nyala ÷ that of the peer");
     addText(position(1) - 10, 26, "end", "← less CPU time");
     addText(position(1) + 10, 26, "start", "more CPU time →");
     for (int step = -steps; step <= steps; step++) {
