@@ -28,8 +28,7 @@ final class ResultsPage {
       """;
   private static final String START =
       """
-      The sandbox starts with its data loaded, and without the class archives of `nyala prepare`. Queries can run during the
-      built-in warm-up that follows.
+      The sandbox starts with its data loaded. Queries can run during the built-in warm-up that follows.
       """;
   private static final String FETCHING =
       """

@@ -73,8 +73,14 @@ public final class BenchmarkCluster implements AutoCloseable {
   }
 
   String description() {
-    return "%s, one coordinator, one executor with %d threads and %s of heap"
-        .formatted(settings.version("nyala"), settings.threads(), BenchmarkSettings.HEAP);
+    boolean isPrepared =
+        Files.exists(sandbox.launcherScript().resolveSibling("../archives/executor.jsa"));
+    return "%s, one coordinator, one executor with %d threads and %s of heap, %s `nyala prepare`"
+        .formatted(
+            settings.version("nyala"),
+            settings.threads(),
+            BenchmarkSettings.HEAP,
+            isPrepared ? "after" : "without");
   }
 
   /** Connects as the administrator. */
