@@ -19,8 +19,6 @@ if [ ! -f "$built" ] || [ ! -d "$top/dist/target/nyala/lib" ] || [ -n "$(newer_s
   echo "Building Nyala ..." >&2
   log=$top/benchmarks/target/build.log
   mkdir -p "$top/benchmarks/target"
-  # Maven would leave the old versions of libraries beside the new ones.
-  [ "$built" -nt "$top/pom.xml" ] || rm -rf "$top"/*/target/dependency "$top"/*/*/target/dependency "$top/dist/target/nyala/lib"
   (cd "$top" && mvn -B -q -Dfast -DskipTests package >"$log" 2>&1) || { tail -n 20 "$log" >&2; fail "the build failed, see $log"; }
   touch "$built"
 fi
