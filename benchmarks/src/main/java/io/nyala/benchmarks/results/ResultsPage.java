@@ -67,8 +67,9 @@ final class ResultsPage {
         rounds is not counted.
       - **Measured rounds repeat the same texts**, so Nyala reuses cached plans and compiled expressions. "No file cache"
         turns off only the executor's cache of files and decoded columns. Metadata, plans and the page cache of Linux stay.
-      - "First run" is the CPU time of each query's first run in new processes. It leaves out their start and Nyala's built-in
-        warm-up. HDFS and the metastore may be warm from an earlier suite.
+      - "First run" is the CPU time of each query's first run, without the start and Nyala's built-in warm-up. Both runs of
+        TPC-H begin in new processes. In the other suites, Nyala's processes have run TPC-H before, unless the suite was
+        repeated alone.
       - **Trino and Spark get one warm-up round, far fewer than they need, so their ratios favour Nyala.** Nyala gets few
         rounds in the long suites, which favours DuckDB. The JIT column shows how far each engine is from hot.
       - On virtual machines, the CPU time of the same work can vary by a third between runs, and ratios differ between

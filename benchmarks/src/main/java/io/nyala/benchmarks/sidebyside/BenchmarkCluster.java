@@ -32,11 +32,9 @@ public final class BenchmarkCluster implements AutoCloseable {
   /** A tenth of {@code lineitem}, which exists after {@link #startForClients}. */
   public static final String ITEMS = "tpch.items";
 
-  private static final String COORDINATOR = "coordinator";
   private static final String EXECUTOR = "executor1";
   private static final Set<String> SERVICES =
-      Set.of("hdfs", "metastore", "policy-admin", COORDINATOR, EXECUTOR);
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+      Set.of("hdfs", "metastore", "policy-admin", "coordinator", EXECUTOR);
   private static final Duration WARM_UP_TIMEOUT = Duration.ofMinutes(3);
 
   /** The default of the coordinator's warm-up, which a sandbox otherwise turns off. */
@@ -109,9 +107,7 @@ public final class BenchmarkCluster implements AutoCloseable {
 
   /** Makes sure that the cluster runs with the file cache, and has the table {@link #ITEMS}. */
   public void startForClients() throws IOException, InterruptedException, SQLException {
-    if (!hasFileCache || processIds().size() < SERVICES.size()) {
-      restart(true);
-    }
+    ensureRunning(true);
     try (Connection connection = connect("default");
         Statement statement = connection.createStatement()) {
       // The largest order key is 6,000,000 times the scale factor.
@@ -122,17 +118,14 @@ public final class BenchmarkCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a new coordinator and executor, and waits for their built-in warm-up. The other services
-   * keep running, unless the configuration must be written again.
+   * Starts all services anew and waits for the built-in warm-up, unless they run with this setting
+   * of the file cache.
    */
-  void restart(boolean withFileCache) throws IOException, InterruptedException {
-    if (withFileCache == hasFileCache) {
-      sandbox.process(COORDINATOR).stop(STOP_TIMEOUT);
-      sandbox.process(EXECUTOR).stop(STOP_TIMEOUT);
-    } else {
+  void ensureRunning(boolean withFileCache) throws IOException, InterruptedException {
+    if (withFileCache != hasFileCache || processIds().size() < SERVICES.size()) {
       stop();
+      start(withFileCache, settings.isTrial() ? Duration.ZERO : WARM_UP);
     }
-    start(withFileCache, settings.isTrial() ? Duration.ZERO : WARM_UP);
   }
 
   private void start(boolean withFileCache, Duration warmUp)
@@ -141,7 +134,6 @@ public final class BenchmarkCluster implements AutoCloseable {
         Files.createDirectories(sandbox.layout().root()).resolve("site.properties"),
         "nyala.coordinator.warmup.time=" + warmUp.toMillis() + "\n");
     hasFileCache = withFileCache;
-    boolean startsAllServices = !sandbox.isRunning();
     long begin = System.nanoTime();
     sandbox.start(
         SandboxOptions.of(SERVICES)
@@ -150,9 +142,7 @@ public final class BenchmarkCluster implements AutoCloseable {
                 withFileCache ? Map.of() : Map.of("nyala.storage.cache.bytes", "1")),
         StartupProgress.SILENT);
     long ready = System.nanoTime();
-    if (startsAllServices) {
-      startTime = Duration.ofNanos(ready - begin);
-    }
+    startTime = Duration.ofNanos(ready - begin);
     printProgress("The sandbox is ready");
     if (!warmUp.isZero()) {
       awaitWarmUp();
@@ -174,7 +164,7 @@ public final class BenchmarkCluster implements AutoCloseable {
     throw new IOException("The warm-up of the executor has not ended. See " + file);
   }
 
-  /** Returns the seconds of the latest start of all services, and of the latest warm-up. */
+  /** Returns the seconds of the latest start and of its warm-up. */
   FigureRow startFigures() {
     return FigureRow.of(FigureTable.START, startTime.toSeconds(), warmUpTime.toSeconds());
   }

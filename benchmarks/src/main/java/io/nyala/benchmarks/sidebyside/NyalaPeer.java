@@ -42,7 +42,7 @@ final class NyalaPeer implements PeerEngine {
 
   @Override
   public void start() throws IOException, InterruptedException, SQLException {
-    cluster.restart(hasFileCache);
+    cluster.ensureRunning(hasFileCache);
     connection = cluster.connect(settings.suite().name());
   }
 

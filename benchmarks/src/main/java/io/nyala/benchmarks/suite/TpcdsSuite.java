@@ -97,7 +97,9 @@ final class TpcdsSuite implements Suite {
       return hiveQl;
     }
     // A cast to INT truncates in HiveQL, and rounds in DuckDB.
+    // At small scales, query 90 divides by zero, which gives NULL in HiveQL.
     return hiveQl
+        .replace("/cast(pmc as", "/cast(nullif(pmc, 0) as")
         .replace('`', '"')
         .replace("cast((revenue/50) as int)", "cast(floor(revenue/50) as int)");
   }
