@@ -42,7 +42,9 @@ import java.util.zip.ZipException;
  *       of the class path, because the JVM ignores an archive if the class path begins otherwise.
  *   <li>{@code <library>.own} has copies of Nyala's own jars. The archive is used only while these
  *       jars equal their copies. The JVM itself compares only sizes and times, and a reproducible
- *       build gives all jars the same time.
+ *       build gives all jars the same time. The file {@code home} there names the distribution's
+ *       directory. A copy of the distribution must not use the archive: its classes would come from
+ *       the jars of both places, which breaks sealed packages.
  * </ul>
  *
  * <p>The script {@code bin/nyala} has the same rule and file names.
@@ -90,7 +92,8 @@ public final class ClassArchive {
           return false;
         }
       }
-      return Files.exists(file("jsa"));
+      return Files.exists(file("jsa"))
+          && Files.readString(file("own").resolve("home")).equals(home.toRealPath().toString());
     } catch (IOException e) {
       return false; // a copy is missing
     }
@@ -110,6 +113,8 @@ public final class ClassArchive {
     for (Path jar : ownJars()) {
       setPermissions(Files.copy(jar, file("own").resolve(nameOf(jar))), "rw-r--r--");
     }
+    setPermissions(
+        Files.writeString(file("own").resolve("home"), home.toRealPath().toString()), "rw-r--r--");
   }
 
   /**

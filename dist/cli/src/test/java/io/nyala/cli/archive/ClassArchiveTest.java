@@ -52,6 +52,20 @@ final class ClassArchiveTest {
   }
 
   @Test
+  void aCopyOfTheDistributionStartsWithoutTheArchive() throws Exception {
+    Path home = directory.resolve("home");
+    writeOwnJar(Files.createDirectories(home.resolve("lib/control")).resolve("nyala-a.jar"), "one");
+    ClassArchive archive = new ClassArchive(home, "control");
+    assertThat(archive.update()).isTrue();
+    Path copy = directory.resolve("copy");
+    assertThat(new ProcessBuilder("cp", "-a", home.toString(), copy.toString()).start().waitFor())
+        .isZero();
+
+    assertThat(new ClassArchive(copy, "control").classPathOptions("x")).containsExactly("-cp", "x");
+    assertThat(archive.classPathOptions("x")).hasSize(3);
+  }
+
+  @Test
   void aClassLoaderFindsJarsWithSpacesInTheirNamesThroughTheManifest() throws Exception {
     Path library = Files.createDirectories(directory.resolve("lib/control"));
     Path archives = Files.createDirectory(directory.resolve("archives"));
