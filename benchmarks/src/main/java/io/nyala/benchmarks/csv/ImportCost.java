@@ -67,28 +67,27 @@ public final class ImportCost {
               SandboxPrincipals.ADMINISTRATOR));
     }
     double peer = median(duckDb, seconds -> seconds);
-    List<FigureRow> rows = new ArrayList<>(toRows("Import", imports, peer));
-    rows.addAll(toRows("Dry run of an import", dryRuns, peer));
-    return rows;
+    return List.of(
+        toRow("Import", imports, peer),
+        toRow("Dry run of an import", dryRuns, peer),
+        FigureRow.of(FigureTable.CHART, "Import ÷ DuckDB", seconds(imports) / peer));
   }
 
-  private List<FigureRow> toRows(String label, List<Round> rounds, double duckDb)
-      throws IOException {
-    double client = median(rounds, Round::client);
-    double servers = median(rounds, Round::servers);
-    double ratio = (client + servers) / duckDb;
-    return List.of(
-        FigureRow.of(
-            FigureTable.IMPORT,
-            label,
-            Math.round(Files.size(file) / 1e6),
-            client,
-            servers,
-            duckDb,
-            ratio,
-            Math.round(median(rounds, Round::megabytes)),
-            rounds.size()),
-        FigureRow.of(FigureTable.CHART, label + " ÷ DuckDB", ratio));
+  private FigureRow toRow(String label, List<Round> rounds, double duckDb) throws IOException {
+    return FigureRow.of(
+        FigureTable.IMPORT,
+        label,
+        Math.round(Files.size(file) / 1e6),
+        median(rounds, Round::client),
+        median(rounds, Round::servers),
+        duckDb,
+        seconds(rounds) / duckDb,
+        Math.round(median(rounds, Round::megabytes)),
+        rounds.size());
+  }
+
+  private static double seconds(List<Round> rounds) {
+    return median(rounds, Round::client) + median(rounds, Round::servers);
   }
 
   private static <T> double median(List<T> rounds, ToDoubleFunction<T> figure) {

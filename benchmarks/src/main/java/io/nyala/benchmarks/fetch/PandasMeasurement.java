@@ -59,11 +59,7 @@ record PandasMeasurement(Sandbox sandbox, List<Long> serverProcesses, Duration d
     return List.of(
         FigureRow.of(FigureTable.SETUP, "Python", flight.versions + "; " + impyla.versions),
         flight.cost.toRow("pandas, Flight SQL with TLS"),
-        impyla.cost.toRow("pandas, impyla without encryption"),
-        FigureRow.of(
-            FigureTable.CHART,
-            "Fetching into pandas, Flight SQL ÷ impyla",
-            impyla.cost.rowsPerCpuSecond() / flight.cost.rowsPerCpuSecond()));
+        impyla.cost.toRow("pandas, impyla without encryption"));
   }
 
   private String requestToken() throws IOException, InterruptedException {

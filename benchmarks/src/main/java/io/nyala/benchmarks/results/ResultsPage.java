@@ -17,14 +17,14 @@ final class ResultsPage {
 
       - **In memory**: Nyala has its file cache, and DuckDB reads its own tables.
       - **From files**: Nyala has no file cache, and reads its ORC files from encrypted HDFS. Trino and Spark read local
-        copies of these files, and DuckDB local Parquet files.
+        copies of these files, and DuckDB local Parquet files. Only Nyala and Trino have statistics from ANALYZE.
       - **Clicks and nightly loads**: both engines read the files that DuckDB wrote, without statistics. Nyala reads them from
-        HDFS and has its file cache. Nightly loads include writes.
+        HDFS and has its file cache, while DuckDB decodes them in every round. Nightly loads include writes.
       """;
   private static final String TIMES =
       """
-      Seconds are arithmetic means over the queries, for sizing a cluster. JIT compilers, garbage collectors and HDFS daemons
-      are percentages of the CPU time. Rounds are warm-up + measured.
+      Seconds are arithmetic means over the answered queries, for sizing a cluster. JIT compilers, garbage collectors and HDFS
+      daemons are percentages of the CPU time. Rounds are warm-up + measured.
       """;
   private static final String START =
       """
@@ -32,8 +32,9 @@ final class ResultsPage {
       """;
   private static final String FETCHING =
       """
-      Each client fetches a tenth of `lineitem`, with 16 columns, over one connection and after a warm-up. The JDBC drivers
-      read every value with `getObject`, with Kerberos and encryption.
+      Each client fetches a tenth of `lineitem`, with 16 columns, after a warm-up. The JDBC drivers read every value with
+      `getObject`, with Kerberos and encryption. Python's figures include connecting. Flight SQL keeps Arrow columns, while
+      impyla builds Python objects.
       """;
   private static final String IMPORT =
       """
@@ -45,6 +46,7 @@ final class ResultsPage {
       """
       One user repeats a small aggregation under a row filter, with pauses, while another user repeats a load. Times are
       milliseconds. DataNodes, the metastore, JIT compilers and garbage collectors know no pools, and share the processors.
+      Both users have default pools of equal weight. Every second statement of the writes is a CREATE that does nothing.
       """;
   private static final String WIDE_CLUSTERS =
       """
@@ -58,20 +60,23 @@ final class ResultsPage {
       - All processes and clients share one machine. No cluster of several hosts was measured, and **nothing is compared with
         Hive or Impala**. Two suites derive from TPC-H and TPC-DS, but these are not audited TPC results.
       - Nyala runs in a sandbox with Kerberos, HDFS, a metastore and policies. It has the JVM options of `conf/jvm` and the
-        default tuning keys, except for the executor's heap above, the coordinator's heap of 1g, one compaction thread, and
-        the file cache where it is off.
-      - Every engine's answers are compared with DuckDB's. A query that fails or differs is left out, and named on this page.
+        default tuning keys, except for the executor's heap above, the coordinator's heap of 1g and one compaction thread.
+        The file cache has a tenth of the executor's heap, and is off only in the suites "from files". The metastore and the
+        policy admin have no optimizing JIT compiler.
+      - The answers of each engine's first round are compared with DuckDB's, in any order of rows. A query that fails or
+        differs is left out, and reported on this page.
       - CPU time covers all processes of an engine. For Nyala these include HDFS, the metastore and the policy admin. The
-        suites do not count the clients of Nyala and Trino. Linux counts in steps of 10 ms, which blurs the shortest queries.
+        suites do not count the clients of Nyala and Trino. Linux counts in steps of 10 ms. In ratios, shorter times count
+        as 10 ms, which favours the slower engine.
       - The engines alternate their measured rounds, and each query's median counts. JIT and GC work between an engine's
         rounds is not counted.
       - **Measured rounds repeat the same texts**, so Nyala reuses cached plans and compiled expressions. "No file cache"
         turns off only the executor's cache of files and decoded columns. Metadata, plans and the page cache of Linux stay.
-      - "First run" is the CPU time of each query's first run, without the start and Nyala's built-in warm-up. Both runs of
-        TPC-H begin in new processes. In the other suites, Nyala's processes have run TPC-H before, unless the suite was
-        repeated alone.
-      - **Trino and Spark get one warm-up round, far fewer than they need, so their ratios favour Nyala.** Nyala gets few
-        rounds in the long suites, which favours DuckDB. The JIT column shows how far each engine is from hot.
+      - **"First run" favours Nyala.** It is the CPU time of each query's first run, and the peers are new in every suite.
+        Nyala has finished its built-in warm-up, which is not counted and resembles TPC-H. Outside TPC-H, its processes have
+        also run earlier suites.
+      - **Trino and Spark get one warm-up round and one measured round. They need far more, so their ratios favour Nyala.**
+        Nyala gets few rounds in the long suites, which favours DuckDB. The JIT column shows how far each engine is from hot.
       - On virtual machines, the CPU time of the same work can vary by a third between runs, and ratios differ between
         processors. Small differences mean nothing.
       """;

@@ -106,7 +106,10 @@ public final class SuiteComparison {
     String title = design.suite.title() + design.footing.titleSuffix;
     List<FigureRow> rows = new ArrayList<>(SuiteFigures.calculate(title, runner.results()));
     for (String engine : runner.skipReasonByEngine().keySet()) {
-      rows.add(FigureRow.of(FigureTable.GAPS, title + ": " + engine + " did not finish its run."));
+      rows.add(
+          FigureRow.of(
+              FigureTable.GAPS,
+              title + ": " + engine + " was not available, or did not finish its run."));
     }
     if (design.footing == Footing.MEMORY) {
       rows.add(cluster.startFigures());
