@@ -35,14 +35,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the {@code sql} blocks of each page of the manual in their order, as {@code admin} and in a
- * database of their own. {@code -Dnyala.test.pages=<regex>} selects pages.
+ * database of their own. {@code -Dnyala.manual.pages=<regex>} selects pages.
  */
 @ExtendWith(TestSandbox.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 final class ManualExamplesTest {
   private static final Pattern SELECTED_PAGES =
-      Pattern.compile(System.getProperty("nyala.test.pages", ""));
+      Pattern.compile(System.getProperty("nyala.manual.pages", ""));
 
   /** Pages whose shell commands run too, and whose Beeline commands choose the user. */
   private static final Set<String> WALK_THROUGHS = Set.of("tutorial.md", "operate/tenants.md");
