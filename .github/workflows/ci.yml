@@ -31,10 +31,11 @@ jobs:
           persist-credentials: false
       - name: Trust the clone, which belongs to the runner's account
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Let Maven, which uses the account's home directory, find the cache in the job's HOME
+        run: mkdir -p ~/.m2 && ln -s ~/.m2 ~root/.m2
       - uses: actions/cache@v6
         with:
-          # Maven uses the account's home directory, and not the job's HOME.
-          path: /root/.m2/repository
+          path: ~/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
       # .ci/run installs Python clients, MySQL, Solr and an S3 server with micromamba.
