@@ -116,11 +116,7 @@ public final class RangerAccessControl implements AccessControl {
   @Override
   public boolean isDeniedByPolicy(AccessContext context, AccessRequest request) {
     Verdict verdict = decide(context.identity(), request);
-    // Ranger reports the lack of a grant as a denial without a policy.
-    boolean lacksGrant =
-        verdict.policyId() == -1
-            && Set.of(NO_POLICY_MATCHES, POLICY_DENIES).contains(verdict.reason());
-    return !verdict.allowed() && !lacksGrant;
+    return !verdict.allowed() && !verdict.reason().equals(NO_POLICY_MATCHES);
   }
 
   @Override
@@ -397,7 +393,8 @@ public final class RangerAccessControl implements AccessControl {
     }
     try {
       Decision decision = decisions.apply(request);
-      if (!decision.isDetermined()) {
+      // Ranger reports the lack of a grant as a denial without a policy.
+      if (!decision.isDetermined() || (!decision.allowed() && decision.policyId() == -1)) {
         return Verdict.denied(request, policySet, NO_POLICY_MATCHES);
       }
       return new Verdict(
