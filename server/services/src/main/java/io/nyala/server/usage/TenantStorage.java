@@ -39,6 +39,7 @@ public final class TenantStorage implements StorageUsage, AutoCloseable {
   private final UsageStore store;
   private final UsageMeasurer measurer;
   private final StorageLimits limits;
+  private final StorageContents contents;
   private final InstantSource clock;
   private final ScheduledExecutorService counterThread =
       DaemonThreads.newScheduler("nyala-storage-counters");
@@ -60,6 +61,13 @@ public final class TenantStorage implements StorageUsage, AutoCloseable {
     this.store = new UsageStore(records);
     TenantDirectories directories = new TenantDirectories(catalog, files, store, clock);
     this.measurer = new UsageMeasurer(catalog, files, store, directories, clock);
+    this.contents =
+        new StorageContents(
+            catalog.metastore().tablesByLocation()::recentRowOwnersIn,
+            directories::normalize,
+            directory -> new DirectorySizes(files.hdfs()).of(directory),
+            clock);
+    tenants.watch(contents::retain);
     this.limits =
         new TenantStorageLimits(
             tenants, store, measurer, directories, files.hdfs(), isPlatformAdministrator, clock);
@@ -67,6 +75,10 @@ public final class TenantStorage implements StorageUsage, AutoCloseable {
 
   public StorageLimits limits() {
     return limits;
+  }
+
+  public StorageContents contents() {
+    return contents;
   }
 
   /** Begins the periodic work. */

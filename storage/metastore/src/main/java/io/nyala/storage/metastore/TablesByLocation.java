@@ -255,10 +255,19 @@ public final class TablesByLocation {
   /** Returns directories that hold all tables and partitions of some databases. */
   public List<String> locationsIn(Collection<String> databases) {
     index.refresh();
+    return rowOwnersIn(databases).stream().map(DirectoryOwner::location).toList();
+  }
+
+  /** Returns the owners of {@link #locationsIn}. May miss changes, so it must decide no right. */
+  public List<DirectoryOwner> recentRowOwnersIn(Collection<String> databases) {
+    boolean unused = index.refreshCheaply();
+    return rowOwnersIn(databases);
+  }
+
+  private List<DirectoryOwner> rowOwnersIn(Collection<String> databases) {
     return databases.stream()
         .flatMap(database -> index.read(map -> map.inDatabase(database)).stream())
         .filter(TablesByLocation::holdsRows)
-        .map(DirectoryOwner::location)
         .toList();
   }
 
