@@ -131,10 +131,12 @@ public record CopiedSources(HdfsAccess hdfs, List<ReplacedFile> files) {
         if (!isAt(file, held)) {
           if (held.equals(hidden)
               && (hdfs.statusOrNull(path) != null || !userFiles.move(hidden, path))) {
-            boolean unused =
-                userFiles.move(
-                    hidden,
-                    new Path(path.getParent() + "/" + UUID.randomUUID() + "-" + path.getName()));
+            Path visible =
+                new Path(path.getParent() + "/" + UUID.randomUUID() + "-" + path.getName());
+            if (!userFiles.move(hidden, visible)) {
+              cause = "a newer file of that name cannot be moved back from " + hidden;
+              continue;
+            }
           }
           return currentState(hdfs, file.path()).map(other -> CHANGED);
         }
