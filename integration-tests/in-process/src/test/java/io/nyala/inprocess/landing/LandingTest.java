@@ -324,6 +324,21 @@ final class LandingTest {
   }
 
   @Test
+  void returnToAFormerNameDoesNotLandRecordsAgain() {
+    String target = target(Kind.PLAIN);
+    createSource("former", topic("twelve"));
+    run("alter landing from former into " + target + " start at earliest");
+    for (List<String> names : List.of(List.of("former", "later"), List.of("later", "former"))) {
+      run("alter table " + names.get(0) + " rename to " + names.get(1));
+      String error = ask(land(names.get(1), 20, target)).error();
+      run(error.substring(error.indexOf("ALTER LANDING")));
+      run(land(names.get(1), 20, target));
+    }
+
+    assertAllTwelve(target);
+  }
+
+  @Test
   void anotherNameForTheSameTopicDoesNotLandItAgain() {
     String target = target(Kind.PLAIN);
     run(land("twelve", 20, target));

@@ -252,4 +252,17 @@ final class WriteMarksTest {
     assertThatThrownBy(() -> server.client("mallory", new TestAccessControl()).marks(table))
         .hasMessageContaining("Permission denied");
   }
+
+  @Test
+  void marksFollowRenamesInAMetastoreWithoutTableIds() throws Exception {
+    String table = create(Kind.PLAIN);
+    server.metastore().table("default", table).unsetId();
+    assertThat(insert(table, 1, FIRST)).isEmpty();
+
+    run("alter table " + table + " rename to without_id");
+    assertThat(insert("without_id", 2, WriteMarks.set("m", Optional.of("1"), "2"))).isEmpty();
+    run("alter table without_id rename to " + table);
+
+    assertThat(admin.marks(table)).isEqualTo(Map.of("m", "2"));
+  }
 }

@@ -11,6 +11,7 @@ import java.math.BigInteger;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Computes the Kafka offsets at which a landing continues; does no I/O. A landing copies ("lands")
@@ -218,5 +219,23 @@ record Landing(
         new LandingPosition(
             bounds.topicNameAndId(), commitCount() + 1, offsets, bounds.leaderEpochs());
     return WriteMarks.set(markName(source), storedPosition(), next.encode());
+  }
+
+  /**
+   * Adds the removal of the positions that this topic has under the names of tables that are gone.
+   * A table that returned to such a name would land records again.
+   */
+  WriteMarks withoutFormerNames(WriteMarks update, Predicate<TableName> exists) {
+    WriteMarks all = update;
+    for (Map.Entry<String, String> mark : marks.entrySet()) {
+      if (mark.getKey().startsWith(MARK_PREFIX) && !mark.getKey().equals(markName(source))) {
+        String[] name = mark.getKey().substring(MARK_PREFIX.length()).split("\\.", 2);
+        if (!exists.test(new TableName(name[0], name[1]))
+            && bounds.isTopic(LandingPosition.decode(mark.getValue()).topic())) {
+          all = all.andRemove(mark.getKey(), mark.getValue());
+        }
+      }
+    }
+    return all;
   }
 }

@@ -171,10 +171,13 @@ public final class LandingStatements {
                 cancellation,
                 () -> {
                   Landing landing = sources.readLanding(scope, source, target, cancellation);
-                  return landing.markUpdateFor(
-                      alter.start() instanceof StartAtTime at
-                          ? sources.offsetsAt(scope, source, at.time(), landing.bounds())
-                          : landing.requestedOffsets(alter.start()));
+                  WriteMarks update =
+                      landing.markUpdateFor(
+                          alter.start() instanceof StartAtTime at
+                              ? sources.offsetsAt(scope, source, at.time(), landing.bounds())
+                              : landing.requestedOffsets(alter.start()));
+                  return landing.withoutFormerNames(
+                      update, name -> scope.context().snapshot().table(name).isPresent());
                 }));
   }
 

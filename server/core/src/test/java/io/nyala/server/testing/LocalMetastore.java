@@ -581,7 +581,7 @@ public final class LocalMetastore implements AutoCloseable {
         .toList();
   }
 
-  private Table table(String database, String name) throws NoSuchObjectException {
+  public Table table(String database, String name) throws NoSuchObjectException {
     Table table = tables.get(database + "." + name);
     if (table == null) {
       throw new NoSuchObjectException("hive." + database + "." + name + " table not found");

@@ -126,6 +126,11 @@ public final class TableMarks {
     MarkVersion current = awaitUnclaimedVersion(name, key, Set.of(), wait, cancellation);
     Map<String, String> changed = marks.applyTo(name, current.marks());
     cancellation.preventCancellation();
+    append(name, key, current, changed);
+  }
+
+  private void append(
+      TableName name, String key, MarkVersion current, Map<String, String> changed) {
     if (!markLog.tryAppend(key, new MarkVersion(current.number() + 1, changed, Optional.empty()))) {
       throw new NyalaException(
           ErrorCode.MARK_CONFLICT,
@@ -144,6 +149,36 @@ public final class TableMarks {
     return table == null || catalog.externalCatalogs().containsDatabase(name.database())
         ? () -> {}
         : () -> delete(table);
+  }
+
+  /**
+   * Gives a table's marks to its future name, if the metastore has no table ids. The caller holds
+   * the table's exclusive lock.
+   */
+  public void prepareRename(TableName name, TableName target) {
+    if (!catalog.router().isInMetastore(name)) {
+      return;
+    }
+    Table table = loadTable(name);
+    if (table.isSetId() || catalog.loadTable(target) != null) {
+      return;
+    }
+    LockWait wait = LockWait.startingNow(MetastoreLocks.LOCK_TIMEOUT_MILLIS);
+    Map<String, String> marks =
+        awaitUnclaimedVersion(
+                name,
+                tableKeyOf(table),
+                Set.of(name),
+                wait,
+                CancellationToken.checkingThreadInterrupt())
+            .marks();
+    Table renamed = table.deepCopy();
+    renamed.setDbName(target.database());
+    renamed.setTableName(target.table());
+    MarkVersion former = markLog.current(tableKeyOf(renamed));
+    if (!former.marks().equals(marks)) {
+      append(name, tableKeyOf(renamed), former, marks);
+    }
   }
 
   private void delete(Table table) {
@@ -168,7 +203,7 @@ public final class TableMarks {
   /**
    * Returns a key that identifies a table. The key survives a rename, and a later table with the
    * same name gets a different key. The metastore of Hive 3.1 reports no table ids. With that
-   * metastore, the key is derived from the name, so a renamed table loses its marks.
+   * metastore, the key is derived from the name, so a rename needs {@link #prepareRename}.
    */
   private static String tableKeyOf(Table table) {
     String name = table.getDbName() + "." + table.getTableName();

@@ -12,6 +12,7 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.commit.TableMarks;
 import io.nyala.storage.metastore.ConstraintKeeper;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.MetastoreLocks;
@@ -50,6 +51,7 @@ public final class TableChangeCompiler {
   private final Catalog catalog;
   private final TableFormats formats;
   private final MetastoreLocks locks;
+  private final TableMarks marks;
   private final MetastoreTransactions transactions;
   private final StorageLimits storageLimits;
 
@@ -58,6 +60,7 @@ public final class TableChangeCompiler {
     this.catalog = catalog;
     this.formats = commits.formats();
     this.locks = commits.locks();
+    this.marks = commits.tableMarks();
     this.transactions = commits.metastoreTransactions();
   }
 
@@ -74,6 +77,7 @@ public final class TableChangeCompiler {
       StatementContext context, TableSnapshot table, TableName target, Runnable rename) {
     if (table.has(FILES) && !table.isView()) {
       constraints().requireSettled(table.name()); // Recovery finds a table by its name.
+      marks.prepareRename(table.name(), target);
     }
     storageLimits.adopt(context, target, () -> directoriesOf(context, table), rename);
   }
