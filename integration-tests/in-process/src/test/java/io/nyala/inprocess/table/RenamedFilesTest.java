@@ -237,6 +237,8 @@ final class RenamedFilesTest {
 
     assertThat(admin.ask("create table t (a int)").error()).contains("may have been renamed");
     assertThat(admin.ask("create table t as select 2 a").error()).isNotEmpty();
+    assertThat(admin.ask("create external table t (a int)").log())
+        .anyMatch(line -> line.contains("Writing to one changes both"));
 
     assertThat(admin.ask("select * from backup").text()).isEqualTo("[[1]]");
   }

@@ -4,10 +4,14 @@ import static io.nyala.spi.catalog.TableCapability.FILE_MANIFESTS;
 
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
+import io.nyala.storage.metastore.client.TemporaryMetastore;
+import io.nyala.storage.metastore.edit.CatalogEditor;
+import io.nyala.storage.metastore.model.NewTable;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 
@@ -36,14 +40,36 @@ final class DefaultDirectoryCheck {
    * one that was renamed. Its first overwrite would destroy them.
    */
   static void requireNoOtherRowsAt(StatementContext context, TableName table, String location) {
-    if (tablesAt(context, location).anyMatch(other -> !other.name().equals(table))
-        && context.hasVisibleFiles(location)) {
+    if (hasOtherRows(context, table, location)) {
       throw HiveErrors.semanticError(
           ErrorCode.LOCATION_NOT_EMPTY,
           "The default directory of "
               + table
               + " holds files of another table, which may have been renamed. Choose another directory with LOCATION");
     }
+  }
+
+  /**
+   * Warns that a new external table shares files, as it would in Hive, without having named them.
+   */
+  static void warnIfShared(StatementScope scope, CatalogEditor editor, NewTable table) {
+    if (table.external()
+        && table.location().isEmpty()
+        && !TemporaryMetastore.isTemporary(table.name())
+        && hasOtherRows(scope.context(), table.name(), editor.defaultLocation(table.name()))) {
+      scope
+          .listener()
+          .warn(
+              "The default directory of "
+                  + table.name()
+                  + " holds files of another table, which may have been renamed. Writing to one changes both."
+                  + " To separate them, use ALTER TABLE … SET LOCATION");
+    }
+  }
+
+  private static boolean hasOtherRows(StatementContext context, TableName table, String location) {
+    return context.hasVisibleFiles(location)
+        && tablesAt(context, location).anyMatch(other -> !other.name().equals(table));
   }
 
   private static Stream<TableSnapshot> tablesAt(StatementContext context, String location) {

@@ -140,7 +140,7 @@ public final class TableStatements {
         .handlerRequires(WRITE, UrlObject.class)
         .handlerRequires(SELECT, TableObject.class) // for the parent table of a foreign key
         .handlerRequires(SELECT, ColumnObject.class)
-        .handle((context, create) -> createTable(context, create, expressionChecks));
+        .handleInScope((scope, create) -> createTable(scope, create, expressionChecks));
     section
         .on(CreateTableLike.class, "CREATE TABLE … LIKE", "create table n like t")
         .allowUnderImpersonation()
@@ -149,7 +149,7 @@ public final class TableStatements {
         .handlerRequires(SELECT, ColumnObject.class)
         .handlerRequires(READ, UrlObject.class)
         .handlerRequires(WRITE, UrlObject.class)
-        .handle(this::compileCreateTableLike);
+        .handleInScope(this::compileCreateTableLike);
     section
         .on(DropTable.class, "DROP TABLE", "drop table u")
         .allowUnderImpersonation()
@@ -165,10 +165,15 @@ public final class TableStatements {
 
   /** Compiles CREATE TABLE and validates the expressions of its constraints. */
   private CompiledStatement createTable(
-      StatementContext context, CreateTable create, ExpressionChecks expressionChecks) {
+      StatementScope scope, CreateTable create, ExpressionChecks expressionChecks) {
+    StatementContext context = scope.context();
     Optional<TableCreation> creation = creationOf(create);
+    Optional<NewTable> prepared = prepareTableOfAnyKind(context, create, List.of(), List.of());
+    if (creation.isEmpty()) {
+      prepared.ifPresent(table -> DefaultDirectoryCheck.warnIfShared(scope, editor, table));
+    }
     CompiledStatement created =
-        prepareTableOfAnyKind(context, create, List.of(), List.of())
+        prepared
             .map(
                 table ->
                     creation.isPresent()
@@ -366,7 +371,8 @@ public final class TableStatements {
    * The source's rows and properties are not copied.
    */
   private CompiledStatement compileCreateTableLike(
-      StatementContext context, CreateTableLike statement) {
+      StatementScope scope, CreateTableLike statement) {
+    StatementContext context = scope.context();
     if (!statement.temporary()) {
       context.require(CREATE, context.qualify(statement.name()));
     }
@@ -413,6 +419,7 @@ public final class TableStatements {
                 declaredTable,
                 statement.transactionalKeyword(),
                 source.transactionalType()));
+    DefaultDirectoryCheck.warnIfShared(scope, editor, created);
     return storeTable(context, statement.name(), created, statement.ifNotExists(), List.of());
   }
 
