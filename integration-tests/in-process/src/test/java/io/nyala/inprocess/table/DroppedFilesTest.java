@@ -514,4 +514,56 @@ final class DroppedFilesTest {
 
     assertThat(rows("default.t")).isEqualTo("[[1]]");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"drop table t", "drop database x cascade"})
+  void dropKeepsTheFilesOfTemporaryTablesInside(String drop) {
+    run(
+        "create table t as select 1 a",
+        "create temporary table y.e (a int) location '~/t/e'",
+        "insert into y.e values (2)",
+        "create temporary table y.f (a int) partitioned by (p int)",
+        "alter table y.f add partition (p=1) location '~/t/f'",
+        "insert into y.f values (3, 1)");
+
+    assertThat(admin.ask("truncate table t").error()).contains("another table");
+    run(drop);
+
+    assertThat(rows("y.e") + rows("y.f")).isEqualTo("[[2]][[3, 1]]");
+  }
+
+  @Test
+  void droppedTemporaryTableProtectsNothing() {
+    run(
+        "create table t as select 1 a",
+        "create temporary external table e (a int) location '~/t/e'",
+        "insert into e values (2)",
+        "drop table e",
+        "drop table t");
+
+    assertThat(directory.resolve("warehouse/x.db/t")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', ''", "partitioned by (p), /p=1"})
+  void plainTableCannotRemoveTheOriginalFilesOfAConvertedTable(String partitioning, String path) {
+    run(
+        "create table t " + partitioning + " stored as orc as select 1 a, 1 p",
+        "insert into t values (2, 1)",
+        "alter table t convert to iceberg",
+        "create table peek (a int) stored as orc location '~/t" + path + "'");
+
+    for (String sql :
+        List.of(
+            "insert overwrite table peek select 3",
+            "truncate table peek",
+            "alter table peek concatenate",
+            "alter table peek convert to iceberg",
+            "alter table peek set tblproperties ('EXTERNAL'='FALSE', 'transactional'='true')")) {
+      assertThat(admin.ask(sql).error()).as(sql).contains("another table");
+    }
+    run("drop table peek");
+
+    assertThat(rows("t")).isEqualTo("[[1, 1], [2, 1]]");
+  }
 }

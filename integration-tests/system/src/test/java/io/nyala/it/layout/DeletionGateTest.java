@@ -55,6 +55,7 @@ final class DeletionGateTest {
               "DeferredDeletions",
               "MarkLog",
               "SessionMarkers",
+              "TemporaryLocations",
               // Other directories that only the server writes.
               "HdfsSharedFiles",
               "HistoryDirectory",

@@ -58,6 +58,7 @@ public final class TemporaryDirectories {
 
   private final HdfsAccess hdfs;
   private final SessionMarkers sessionMarkers;
+  private final TemporaryLocations chosenLocations;
   private final Path root;
   private final Path coordinatorDirectory;
   private final String sharedDirectory;
@@ -76,6 +77,7 @@ public final class TemporaryDirectories {
     this.hdfs = hdfs;
     this.root = root;
     this.sessionMarkers = new SessionMarkers(hdfs, new Path(root.getParent(), "sessions"));
+    this.chosenLocations = new TemporaryLocations(hdfs, root.suffix("-locations"));
     this.sharedDirectory = sharedDirectory;
     this.coordinatorDirectory = new Path(root, coordinator.replaceAll("[^A-Za-z0-9_.-]", "-"));
   }
@@ -129,6 +131,10 @@ public final class TemporaryDirectories {
             .map(new StagingBranches(files, new Path(location))::add);
     branch.ifPresent(directory -> createPrivateDirectory(directory, files));
     return branch.map(Path::toString).orElse(location);
+  }
+
+  public TemporaryLocations chosenLocations() {
+    return chosenLocations;
   }
 
   public SessionMarkers sessionMarkers() {

@@ -16,6 +16,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.CommonConfigurationKeysPublic;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.FileStatus;
@@ -41,6 +42,9 @@ public final class UserFiles {
   public static final Pattern FORMAT_DIRECTORY =
       Pattern.compile(
           "(/metadata|/data(/[^/=]+=[^/]*)*|(/[^/=]+=[^/]*)*/(base|delta|delete_delta)_[-\\d_v]+)$");
+
+  /** The path of a partition, where a table that was converted to Iceberg keeps its older files. */
+  public static final Pattern PARTITION_DIRECTORY = Pattern.compile("(/[^/=]+=[^/]*)+$");
 
   private static final Logger LOG = LoggerFactory.getLogger(UserFiles.class);
   private static final FsPermission TRASH_PERMISSION = new FsPermission("700");
@@ -155,7 +159,7 @@ public final class UserFiles {
   /**
    * Checks that files which were listed in directories may be replaced. An owner of exactly such a
    * directory shares it on purpose, and does not count, unless the files lie in its {@link
-   * #FORMAT_DIRECTORY}.
+   * #FORMAT_DIRECTORY} or it is an Iceberg table.
    *
    * @param action completes "Cannot …"
    * @throws NyalaException see {@link #requireExclusive}
@@ -168,7 +172,13 @@ public final class UserFiles {
             .map(Path::getParent)
             .distinct()
             .filter(parent -> FORMAT_DIRECTORY.matcher(parent.toString()).find())
-            .toList();
+            .collect(Collectors.toCollection(ArrayList::new));
+    filesByDirectory.keySet().stream()
+        .filter(directory -> !filesByDirectory.get(directory).isEmpty())
+        .map(directory -> PARTITION_DIRECTORY.matcher(directory.toString()).replaceFirst(""))
+        .distinct()
+        .filter(this::hasIcebergMetadata)
+        .forEach(root -> likeFormats.add(new Path(root + "/metadata")));
     if (otherOwners(likeFormats, isOwn).stream()
         .anyMatch(owner -> owner.kind() == DirectoryOwner.Kind.DATA_PATH)) {
       throw otherOwnerError(action);
@@ -204,6 +214,12 @@ public final class UserFiles {
                 }
               }
             });
+  }
+
+  private boolean hasIcebergMetadata(String root) {
+    return Stream.of("/metadata", "/_metadata")
+        .map(name -> hdfs.statusOrNull(new Path(root + name)))
+        .anyMatch(status -> status != null && status.isDirectory());
   }
 
   /** Returns the refusal of an action that would take the files of another owner. */

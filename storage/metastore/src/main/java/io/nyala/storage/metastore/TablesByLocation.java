@@ -320,10 +320,15 @@ public final class TablesByLocation {
     requireKnownOwners(evidence, directories, isIgnored);
     Map<TableName, NavigableSet<String>> partitionNames = new HashMap<>();
     Map<Path, List<DirectoryOwner>> found = new HashMap<>();
+    OwnerMap temporary = OwnerMap.of(catalog.router().temporaryTables().owners());
     for (Path directory : directories) {
       Set<DirectoryOwner> others = new LinkedHashSet<>();
       for (TableLocation alias : aliasesOf(directory.toString())) {
         List<DirectoryOwner> owners = new ArrayList<>(index.read(map -> map.atOrInside(alias)));
+        // A temporary table on the directory itself only looks at the rows that are to go.
+        temporary.atOrInside(alias).stream()
+            .filter(owner -> !seenFrom(directory, owner).isAt(directory))
+            .forEach(owners::add);
         for (DirectoryOwner outer : index.read(map -> map.above(alias))) {
           if (outer.kind() == Kind.TABLE && !isIgnored.test(outer)) {
             owners.addAll(usualPartitionsIn(alias, outer, partitionNames));
@@ -360,14 +365,15 @@ public final class TablesByLocation {
   private boolean isPartOfFormat(TableLocation directory, DirectoryOwner outer) {
     String relative =
         directory.path().substring(TableLocation.of(outer.location()).path().length());
+    boolean isLayout = UserFiles.FORMAT_DIRECTORY.matcher(relative).matches();
     try {
-      return UserFiles.FORMAT_DIRECTORY.matcher(relative).matches()
+      return (isLayout || UserFiles.PARTITION_DIRECTORY.matcher(relative).matches())
           && catalog
               .table(tableOf(outer))
               .filter(
                   table ->
                       table.has(TableCapability.FILE_MANIFESTS)
-                          || table.has(TableCapability.METASTORE_TRANSACTIONS))
+                          || (isLayout && table.has(TableCapability.METASTORE_TRANSACTIONS)))
               .isPresent();
     } catch (NyalaException e) {
       throw OwnerMap.unknownOwnersError(); // The cause can name a table that the user may not see.

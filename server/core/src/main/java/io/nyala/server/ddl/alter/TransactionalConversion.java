@@ -136,6 +136,12 @@ record TransactionalConversion(
       requireConvertible(table, partitions.get(i), files.get(i), hdfs);
       renames.putAll(planRenames(files.get(i), keepsNumbers));
     }
+    // Another table would read the deltas as rows, and lose its files to the cleaner.
+    hdfs.userFiles()
+        .requireExclusive(
+            partitions.stream().map(partition -> hdfs.qualify(partition.location())).toList(),
+            owner -> owner.belongsTo(table.name()) || owner.table().isEmpty(),
+            "convert " + table.name() + " to a transactional table");
     renames.forEach(
         (from, to) -> {
           if (!hdfs.userFiles().move(from, to)) {

@@ -3,6 +3,7 @@ package io.nyala.storage.metastore.client;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.hdfs.DirectoryOwner;
 import io.nyala.storage.hdfs.SessionMarkers;
 import io.nyala.storage.hdfs.TemporaryDirectories;
 import io.nyala.storage.metastore.model.Constraint;
@@ -18,6 +19,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hadoop.hive.metastore.api.AddPartitionsRequest;
 import org.apache.hadoop.hive.metastore.api.AddPartitionsResult;
 import org.apache.hadoop.hive.metastore.api.AggrStats;
@@ -40,6 +43,8 @@ import org.apache.hadoop.hive.metastore.api.TableStatsResult;
 import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
 import org.apache.thrift.TException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the metadata of temporary tables in the memory of this process. This class emulates the
@@ -49,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  * into internal names. Thread-safe.
  */
 public final class TemporaryMetastore implements CatalogSource {
+  private static final Logger LOG = LoggerFactory.getLogger(TemporaryMetastore.class);
   private static final String INTERNAL_DATABASE_PREFIX = "/temporary-";
 
   // Guarded by this; keyed by the database part of the internal name.
@@ -152,12 +158,58 @@ public final class TemporaryMetastore implements CatalogSource {
     };
   }
 
-  private static boolean alterTable(TemporaryTable temporaryTable, Table altered) {
+  private boolean alterTable(TemporaryTable temporaryTable, Table altered) {
+    if (!altered.getSd().getLocation().equals(temporaryTable.table.getSd().getLocation())) {
+      directories.chosenLocations().add(idOf(altered.getDbName()), altered.getSd().getLocation());
+    }
     temporaryTable.table = altered.deepCopy();
     return true;
   }
 
-  private static boolean alterPartitions(TemporaryTable temporaryTable, List<?> partitions) {
+  private static String idOf(String database) {
+    return database.substring(INTERNAL_DATABASE_PREFIX.length());
+  }
+
+  private void recordIfOutside(Table table, Partition partition) {
+    String location = partition.getSd().getLocation();
+    if (location != null && !location.startsWith(table.getSd().getLocation() + "/")) {
+      directories.chosenLocations().add(idOf(table.getDbName()), location);
+    }
+  }
+
+  /** Returns the locations that users have chosen for temporary tables, on any coordinator. */
+  public List<DirectoryOwner> owners() {
+    return directories.chosenLocations().all().stream()
+        .map(used -> ownerOf(INTERNAL_DATABASE_PREFIX + used.tableId(), used.location()))
+        .toList();
+  }
+
+  private synchronized DirectoryOwner ownerOf(String database, String location) {
+    TemporaryTable local = tablesByInternalDatabase.get(database);
+    String table = local == null ? "temporary" : local.table.getTableName();
+    return new DirectoryOwner(DirectoryOwner.Kind.TABLE, location, database, table, List.of());
+  }
+
+  /** Returns the directories of a table and of its partitions that are not generated. */
+  public synchronized List<String> chosenLocations(TableName name) {
+    return Stream.ofNullable(tablesByInternalDatabase.get(name.database()))
+        .flatMap(TemporaryMetastore::chosenLocations)
+        .toList();
+  }
+
+  private static Stream<String> chosenLocations(TemporaryTable table) {
+    String root = table.table.getSd().getLocation();
+    return Stream.concat(
+        Stream.of(root)
+            .filter(
+                location -> TemporaryDirectories.findGeneratedDirectoryName(location).isEmpty()),
+        table.partitions.values().stream()
+            .map(partition -> partition.getSd().getLocation())
+            .filter(location -> location != null && !location.startsWith(root + "/")));
+  }
+
+  private boolean alterPartitions(TemporaryTable temporaryTable, List<?> partitions) {
+    partitions.forEach(one -> recordIfOutside(temporaryTable.table, (Partition) one));
     for (Object partition : partitions) {
       temporaryTable.partitions.put(
           partitionName(temporaryTable, (Partition) partition), ((Partition) partition).deepCopy());
@@ -193,8 +245,9 @@ public final class TemporaryMetastore implements CatalogSource {
       throw new AlreadyExistsException("The temporary table already exists");
     }
     if (created.getSd().getLocation() == null) {
-      String name = table.getDbName().substring(INTERNAL_DATABASE_PREFIX.length());
-      created.getSd().setLocation(directories.create(name, table.getOwner()));
+      created.getSd().setLocation(directories.create(idOf(table.getDbName()), table.getOwner()));
+    } else {
+      directories.chosenLocations().add(idOf(table.getDbName()), created.getSd().getLocation());
     }
     tablesByInternalDatabase.put(
         table.getDbName(), new TemporaryTable(created.getOwner(), created));
@@ -203,6 +256,13 @@ public final class TemporaryMetastore implements CatalogSource {
 
   private boolean drop(String database, boolean deleteData) {
     TemporaryTable dropped = tablesByInternalDatabase.remove(database);
+    try {
+      directories.chosenLocations().remove(idOf(database));
+    } catch (NyalaException e) {
+      LOG.warn(
+          "The locations of a dropped temporary table stay protected for an hour: {}",
+          e.getMessage());
+    }
     if (dropped != null && deleteData && isDataDeletedOnDrop(dropped)) {
       dropped
           .partitions
@@ -245,6 +305,7 @@ public final class TemporaryMetastore implements CatalogSource {
         throw new AlreadyExistsException(
             "Partition already exists: " + partitionName(temporaryTable, partition));
       }
+      recordIfOutside(temporaryTable.table, partition);
     }
     request
         .getParts()
@@ -384,6 +445,13 @@ public final class TemporaryMetastore implements CatalogSource {
    * this coordinator, or by a coordinator that has died.
    */
   public synchronized void removeUnusedDirectories() {
+    directories
+        .chosenLocations()
+        .renew(
+            tablesByInternalDatabase.keySet().stream()
+                .map(TemporaryMetastore::idOf)
+                .collect(Collectors.toSet()),
+            clock.millis());
     directories.cleanUp(
         tablesByInternalDatabase.values().stream()
             .map(temporaryTable -> temporaryTable.table.getSd().getLocation())

@@ -34,6 +34,8 @@ import org.apache.hadoop.hive.metastore.api.EnvironmentContext;
 import org.apache.hadoop.hive.metastore.api.Partition;
 import org.apache.hadoop.hive.metastore.api.RequestPartsSpec;
 import org.apache.hadoop.hive.metastore.api.Table;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Drops tables and partitions for {@link CatalogEditor}, whose methods state the contracts. */
 record TableDrops(
@@ -41,6 +43,7 @@ record TableDrops(
     TableDirectories directories,
     Consumer<String> onLocationDropped,
     LaterDeletions later) {
+  private static final Logger LOG = LoggerFactory.getLogger(TableDrops.class);
   private static final int PARTITIONS_PER_CALL = 1_000;
 
   DroppedFiles filesOf(Predicate<DirectoryOwner> isDropped) {
@@ -53,13 +56,35 @@ record TableDrops(
     return TemporaryMetastore.isTemporary(name) || CatalogOverlay.isActive();
   }
 
+  /**
+   * Lets the index find all owners in a temporary table's locations. Returns false if it cannot.
+   */
+  private boolean findSharers(TableName name) {
+    List<Path> chosen =
+        catalog.router().temporaryTables().chosenLocations(name).stream().map(Path::new).toList();
+    try {
+      var unused =
+          directories
+              .hdfs()
+              .userFiles()
+              .otherOwnersAndSharers(chosen, owner -> owner.belongsTo(name));
+      return true;
+    } catch (NyalaException e) {
+      LOG.warn("Keeping {}, whose owners are unknown: {}", chosen, e.getMessage());
+      return false;
+    }
+  }
+
   DropReport dropTable(TableName name, boolean purge) {
     catalog.invalidate(name);
     Optional<TableSnapshot> table = catalog.table(name);
     DropReport report = DropReport.EMPTY;
     if (isInMemory(name)) {
       table.ifPresent(this::requireKeepsExternalCatalogs);
-      sendTableDrop(name, () -> true, purge);
+      sendTableDrop(
+          name,
+          () -> table.filter(CatalogEditor::isDataDeletedOnDrop).isEmpty() || findSharers(name),
+          purge);
     } else {
       DroppedFiles files = filesOf(owner -> owner.belongsTo(name));
       table.ifPresent(found -> addDirectories(found, purge, files));
@@ -166,7 +191,7 @@ record TableDrops(
     }
     DropReport report = DropReport.EMPTY;
     if (isInMemory(name)) {
-      sendPartitionDrops(name, names, deleteData);
+      sendPartitionDrops(name, names, deleteData && findSharers(name));
     } else if (!deleteData) {
       dropAllOrNone(name, names, false);
     } else {

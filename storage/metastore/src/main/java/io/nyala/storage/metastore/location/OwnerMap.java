@@ -44,6 +44,13 @@ public final class OwnerMap {
     this.byPath = new TreeMap<>(naturalOrder);
   }
 
+  /** Returns a map that answers only lookups by path. */
+  public static OwnerMap of(List<DirectoryOwner> owners) {
+    OwnerMap map = new OwnerMap();
+    owners.forEach(map::link);
+    return map;
+  }
+
   public List<DirectoryOwner> atOrInside(TableLocation directory) {
     String key = keyOf(directory);
     String end = key.substring(0, key.length() - 1) + (char) ('/' + 1);

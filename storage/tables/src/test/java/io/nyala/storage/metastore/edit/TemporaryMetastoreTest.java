@@ -12,6 +12,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
+import io.nyala.storage.hdfs.DirectoryOwner;
 import io.nyala.storage.metastore.model.Constraint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -138,5 +139,34 @@ class TemporaryMetastoreTest {
     assertThat(storage.temporaryMetastore().constraints(table))
         .extracting(Constraint::name)
         .containsExactly("UNIQUE_1", "UNIQUE_2");
+  }
+
+  @Test
+  void otherCoordinatorsKnowAChosenLocationWhileItIsRenewed() throws Exception {
+    TableName name = storage.temporaryMetastore().newInternalName("t");
+    Optional<String> location = Optional.of("file:" + directory.resolve("chosen"));
+    storage
+        .catalogEditor()
+        .createTable(orcTable(name, "ann", location, columns("a", DataType.INT), columns()), false);
+    try (TemporaryCatalog other = coordinator("two")) {
+      ageChosenLocations();
+      storage.temporaryMetastore().removeUnusedDirectories();
+      other.temporaryMetastore().removeUnusedDirectories();
+      assertThat(other.temporaryMetastore().owners())
+          .map(DirectoryOwner::location)
+          .containsExactly(location.get());
+
+      ageChosenLocations();
+      other.temporaryMetastore().removeUnusedDirectories();
+      assertThat(other.temporaryMetastore().owners()).isEmpty();
+    }
+  }
+
+  private void ageChosenLocations() throws Exception {
+    try (var files = Files.newDirectoryStream(directory.resolve("temporary-locations"))) {
+      for (Path file : files) {
+        Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+      }
+    }
   }
 }

@@ -1,0 +1,120 @@
+package io.nyala.storage.hdfs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nyala.spi.security.Sha256;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsPermission;
+
+/**
+ * Tells all coordinators which locations users have chosen for temporary tables, because the
+ * metastore does not know these tables. Each location is the content of one file, whose name begins
+ * with the table's id. Thread-safe; blocks on HDFS.
+ */
+public final class TemporaryLocations {
+  private static final long LIFETIME_MILLIS = TimeUnit.HOURS.toMillis(1);
+
+  /** A location of a temporary table or of one of its partitions. */
+  public record UsedLocation(String tableId, String location) {}
+
+  private final HdfsAccess hdfs;
+  private final Path directory;
+  private volatile Map<Path, UsedLocation> lastRead = Map.of();
+
+  TemporaryLocations(HdfsAccess hdfs, Path directory) {
+    this.hdfs = hdfs;
+    this.directory = directory;
+  }
+
+  /** Records a location until {@link #remove}, or until it has not been renewed for an hour. */
+  public void add(String tableId, String location) {
+    Path file = new Path(directory, tableId + "." + Sha256.hex(location));
+    FileSystem files = hdfs.fileSystem(file);
+    FileStatus existing = hdfs.statusOrNull(file);
+    if (existing != null && existing.getLen() > 0) {
+      return;
+    }
+    try {
+      hdfs.createDirectory(directory.getParent());
+      FileSystem.mkdirs(files, directory, new FsPermission("700"));
+      try (OutputStream out = HdfsOutput.create(files, file, true)) {
+        out.write(location.getBytes(UTF_8));
+      }
+    } catch (IOException e) {
+      throw HdfsAccess.storageError("record the location of a temporary table in", directory, e);
+    }
+  }
+
+  /** Forgets all locations of a table. */
+  public void remove(String tableId) {
+    for (FileStatus file : list()) {
+      if (tableIdOf(file).equals(tableId)) {
+        hdfs.delete(file.getPath());
+      }
+    }
+  }
+
+  /** Returns the locations of all coordinators. Reads only the files that are new. */
+  public List<UsedLocation> all() {
+    Map<Path, UsedLocation> known = lastRead;
+    Map<Path, UsedLocation> current = new HashMap<>();
+    for (FileStatus file : list()) {
+      Path path = file.getPath();
+      if (known.containsKey(path)) {
+        current.put(path, known.get(path));
+      } else if (file.getLen() > 0) { // Otherwise the table does not have the location yet.
+        try (InputStream in = hdfs.fileSystem(path).open(path)) {
+          current.put(
+              path, new UsedLocation(tableIdOf(file), new String(in.readAllBytes(), UTF_8)));
+        } catch (IOException e) {
+          if (hdfs.statusOrNull(path) != null) {
+            throw HdfsAccess.storageError(
+                "read the locations of temporary tables in", directory, e);
+          }
+        }
+      }
+    }
+    lastRead = current;
+    return List.copyOf(current.values());
+  }
+
+  /** Renews the locations of this coordinator's tables, and forgets those that have expired. */
+  public void renew(Set<String> tableIds, long nowMillis) {
+    for (FileStatus file : list()) {
+      if (tableIds.contains(tableIdOf(file))) {
+        try {
+          hdfs.fileSystem(directory).setTimes(file.getPath(), nowMillis, -1);
+        } catch (IOException e) {
+          throw HdfsAccess.storageError("renew", file.getPath(), e);
+        }
+      } else if (nowMillis - file.getModificationTime() > LIFETIME_MILLIS) {
+        hdfs.delete(file.getPath());
+      }
+    }
+  }
+
+  private static String tableIdOf(FileStatus file) {
+    return file.getPath().getName().replaceFirst("\\..*", "");
+  }
+
+  private List<FileStatus> list() {
+    try {
+      return List.of(hdfs.fileSystem(directory).listStatus(directory));
+    } catch (FileNotFoundException e) {
+      return List.of();
+    } catch (IOException e) {
+      throw HdfsAccess.storageError("list", directory, e);
+    }
+  }
+}
