@@ -12,6 +12,7 @@ import io.nyala.security.ranger.policy.PolicyHardening;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicyMacros;
 import io.nyala.security.ranger.policy.PolicySet;
+import io.nyala.security.ranger.policy.PolicyValidity;
 import io.nyala.security.ranger.policy.SystemDatabasePolicies;
 import io.nyala.security.ranger.policy.TagMatch;
 import io.nyala.spi.security.AccessAction;
@@ -92,6 +93,7 @@ final class PolicyEngine {
   private final boolean restrictsOwners;
   private final List<Long> partlyEvaluablePolicyIds;
   private final InstantSource clock;
+  private final PolicyValidity validity;
   private final Map<Long, String> lastEditorsByPolicyId;
 
   /** The authors of the policies that have rules by delegated administrators. */
@@ -116,7 +118,8 @@ final class PolicyEngine {
       List<Long> partlyEvaluablePolicyIds,
       InstantSource clock) {
     this.clock = clock;
-    this.decisionCache = policySet.dependsOnTime() ? null : new DecisionCache(needsClientAddress);
+    this.validity = PolicyValidity.of(policySet);
+    this.decisionCache = validity.dependsOnTime() ? null : new DecisionCache(needsClientAddress);
     this.partlyEvaluablePolicyIds = List.copyOf(partlyEvaluablePolicyIds);
     this.policySet = policySet;
     this.lastEditorsByPolicyId = policySet.lastEditorsByPolicyId();
@@ -218,6 +221,11 @@ final class PolicyEngine {
         needsClientAddress,
         unevaluableIds,
         clock);
+  }
+
+  /** Returns a number that changes with the policies, and when a validity period begins or ends. */
+  long currentVersion() {
+    return policySet.fingerprint() + validity.stateAt(clock.millis());
   }
 
   private static RangerBasePlugin createPlatformEngine(PolicySet policySet) {

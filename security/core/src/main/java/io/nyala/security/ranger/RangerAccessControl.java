@@ -354,7 +354,7 @@ public final class RangerAccessControl implements AccessControl {
 
   @Override
   public long policyVersion() {
-    return policies.current().map(engine -> engine.policySet().fingerprint()).orElse(-1L);
+    return policies.current().map(PolicyEngine::currentVersion).orElse(-1L);
   }
 
   /** Returns the decision with its reason. Does not write an audit record. */

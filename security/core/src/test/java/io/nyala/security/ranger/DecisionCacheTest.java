@@ -108,6 +108,15 @@ class DecisionCacheTest {
                         "2025/01/01 00:00:00", "2026/06/01 00:00:00", "UTC", new ArrayList<>()))));
     PolicyEngine engine = PolicyEngine.build(policies.build(), now::get);
     assertThat(engine.decisionsFor(ANN).apply(SELECT).allowed()).isTrue();
+    long version = engine.currentVersion();
+    now.set(Instant.parse("2026-06-01T00:00:00Z"));
+    assertThat(engine.currentVersion()).isEqualTo(version);
+    for (String outside : List.of("2026-06-01T00:00:00.001Z", "2024-12-31T23:59:59.999Z")) {
+      now.set(Instant.parse(outside));
+      assertThat(engine.currentVersion())
+          .as("running statements see a change")
+          .isNotEqualTo(version);
+    }
     now.set(Instant.parse("2026-07-01T00:00:00Z"));
     assertThat(engine.decisionsFor(ANN).apply(SELECT).allowed()).isFalse();
   }

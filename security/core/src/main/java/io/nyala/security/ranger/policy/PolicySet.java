@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
-import org.apache.ranger.plugin.model.RangerValiditySchedule;
 import org.apache.ranger.plugin.util.RangerRoles;
 import org.apache.ranger.plugin.util.RangerUserStore;
 import org.apache.ranger.plugin.util.ServicePolicies;
@@ -166,22 +165,6 @@ public record PolicySet(
   public boolean recordsEditors() {
     return policies.getServiceConfig() != null
         && policies.getServiceConfig().containsKey(EDITORS_ARE_USER_NAMES_KEY);
-  }
-
-  /**
-   * Returns whether a policy or a tag has a validity schedule. Decisions can then change while the
-   * policy version stays the same.
-   */
-  public boolean dependsOnTime() {
-    return allPolicies().stream().anyMatch(policy -> hasSchedule(policy.getValiditySchedules()))
-        || (tags != null
-            && tags.getTags() != null
-            && tags.getTags().values().stream()
-                .anyMatch(tag -> hasSchedule(tag.getValidityPeriods())));
-  }
-
-  private static boolean hasSchedule(@Nullable List<RangerValiditySchedule> schedules) {
-    return schedules != null && !schedules.isEmpty();
   }
 
   /** Returns the version of the policies; -1 if the server gave none. */

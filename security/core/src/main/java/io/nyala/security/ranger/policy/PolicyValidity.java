@@ -1,14 +1,73 @@
 package io.nyala.security.ranger.policy;
 
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.LongPredicate;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerValiditySchedule;
 import org.apache.ranger.plugin.policyevaluator.RangerValidityScheduleEvaluator;
 
-/** Evaluates the validity periods of policies. */
+/** Evaluates the validity periods of policies and tags. Thread-safe. */
 public final class PolicyValidity {
-  private PolicyValidity() {}
+  private record KnownState(long tick, long state) {}
+
+  /** Each takes a time in epoch milliseconds, and changes its answer only at a whole second. */
+  private final List<LongPredicate> conditions;
+
+  private volatile KnownState known = new KnownState(Long.MIN_VALUE, 0);
+
+  private PolicyValidity(List<LongPredicate> conditions) {
+    this.conditions = conditions;
+  }
+
+  /** Collects everything in a policy set that makes decisions depend on the time. */
+  public static PolicyValidity of(PolicySet policySet) {
+    Set<RangerValiditySchedule> periods = new HashSet<>();
+    policySet
+        .allPolicies()
+        .forEach(policy -> periods.addAll(TagMatch.orEmpty(policy.getValiditySchedules())));
+    var tags = policySet.tags();
+    if (tags != null && tags.getTags() != null) {
+      tags.getTags()
+          .values()
+          .forEach(tag -> periods.addAll(TagMatch.orEmpty(tag.getValidityPeriods())));
+    }
+    List<LongPredicate> conditions = new ArrayList<>();
+    periods.forEach(period -> conditions.add(conditionOf(period)));
+    return new PolicyValidity(conditions);
+  }
+
+  private static LongPredicate conditionOf(RangerValiditySchedule period) {
+    try {
+      return new RangerValidityScheduleEvaluator(period)::isApplicable;
+    } catch (RuntimeException e) {
+      return millis -> false; // Ranger's engine cannot evaluate the period at any time either.
+    }
+  }
+
+  /** Returns whether decisions can change while the policies stay the same. */
+  public boolean dependsOnTime() {
+    return !conditions.isEmpty();
+  }
+
+  /** Returns a hash of the periods that hold at a time; 0 if none does. */
+  public long stateAt(long millis) {
+    // A period includes its end, so the first millisecond of a second differs from the others.
+    long tick = millis / 1000 * 2 + (millis % 1000 == 0 ? 0 : 1);
+    KnownState last = known;
+    if (last.tick() == tick) {
+      return last.state();
+    }
+    long state = 0;
+    for (LongPredicate condition : conditions) {
+      state = (state + (condition.test(millis) ? 1 : 0)) * 0x9E3779B97F4A7C15L;
+    }
+    known = new KnownState(tick, state);
+    return state;
+  }
 
   /** Returns whether a policy has validity periods, and all of them have ended. */
   public static boolean hasExpired(RangerPolicy policy, Instant now) {
