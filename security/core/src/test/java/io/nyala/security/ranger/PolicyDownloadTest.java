@@ -265,7 +265,16 @@ final class PolicyDownloadTest {
     assertThat(cache).doesNotExist();
   }
 
-  @ParameterizedTest
+  @Test
+void aServiceThatRangerAdminHasDeletedGrantsNothing() {
+String body = "{\"msgDesc\":\"VXResponse={msgDesc={\\\"RANGER_ERROR_SERVICE_NOT_FOUND: ServiceName=%s\\\"}}\"}";
+publish(granting());
+faults.put("plugins", new Reply(404, body.replace("%s", "nyala_hive2"))); refresher.refresh();
+assertThat(read("t")).isEqualTo("all rows");
+faults.put("plugins", new Reply(404, body.replace("%s", "nyala_hive"))); refresher.refresh();
+assertThat(read("t")).isEqualTo(DENIED); assertThat(cache).doesNotExist(); }
+
+@ParameterizedTest
   @ValueSource(ints = {200, 302, 401, 419})
   void anExpiredSessionIsReplacedWhateverTheProxyAnswers(int status) {
     expiredSessionReply = new Reply(status, "<html>Log in</html>");

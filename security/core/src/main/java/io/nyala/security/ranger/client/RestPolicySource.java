@@ -404,10 +404,7 @@ public final class RestPolicySource implements PolicySource {
     }
     if (status == 404 && part == Part.POLICIES) {
       String message = server + " has no service " + serviceName + "; check nyala.policy.service";
-      // As in Ranger's plugins, only this text proves it. A proxy or a starting server sends 404
-      // too.
-      return new String(response.body(), StandardCharsets.UTF_8)
-              .startsWith(RangerServiceNotFoundException.buildExceptionMsg(serviceName))
+      return confirmsUnknownService(new String(response.body(), StandardCharsets.UTF_8))
           ? new PoliciesOutdatedException(message, null)
           : new IOException(message);
     }
@@ -418,7 +415,13 @@ public final class RestPolicySource implements PolicySource {
             + response.uri().getPath());
   }
 
-  private HttpResponse<byte[]> send(URI uri) throws IOException, InterruptedException {
+  /**
+ * Looks for Ranger's marker, because a proxy or a starting server sends 404 too. From version 2.5
+ * on, Ranger puts the marker into a JSON string, which escapes its quotes.
+ */
+private boolean confirmsUnknownService(String body) { return body.replace("\\\"", "\"").contains(RangerServiceNotFoundException.buildExceptionMsg(serviceName)); }
+
+private HttpResponse<byte[]> send(URI uri) throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(uri).timeout(TIMEOUT).header("Accept", "application/json");
     if (sessionCookie != null) {
