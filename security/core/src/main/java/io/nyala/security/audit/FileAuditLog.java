@@ -167,7 +167,8 @@ public final class FileAuditLog implements AuditLog, AutoCloseable {
         configuration.get(SecurityKeys.AUDIT_COPY_TO_LOGGER));
   }
 
-  private static String localHostName() {
+  /** Returns the name under which this host appears in the audit. */
+  public static String localHostName() {
     try {
       return InetAddress.getLocalHost().getHostName();
     } catch (UnknownHostException e) {

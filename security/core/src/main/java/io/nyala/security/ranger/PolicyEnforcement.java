@@ -92,7 +92,7 @@ public final class PolicyEnforcement implements AutoCloseable {
             admin,
             configuration.get(SecurityKeys.POLICY_SERVICE),
             login,
-            "nyala@" + login.principal(),
+            RestPolicySource.localPluginId(configuration.get(SecurityKeys.POLICY_SERVICE)),
             PolicyTls.loadTrustedCertificates(configuration),
             evaluations::onQuestionsPending);
     Path cache = Path.of(configuration.get(SecurityKeys.WORK_DIR), "policies.json");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.nyala.security.TestKdc;
+import io.nyala.security.audit.FileAuditLog;
 import io.nyala.security.kerberos.KerberosLogin;
 import io.nyala.security.ranger.client.PolicyCacheFile;
 import io.nyala.security.ranger.client.RestPolicySource;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ranger.plugin.util.RangerRESTUtils;
 import org.apache.ranger.plugin.util.RangerServiceNotFoundException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -57,6 +59,7 @@ final class PolicyDownloadTest {
   /** Replies that replace the normal ones, by the second segment of the path. */
   private final Map<String, Reply> faults = new ConcurrentHashMap<>();
 
+  private final Map<String, String> lastQueries = new ConcurrentHashMap<>();
   private final AtomicInteger session = new AtomicInteger();
   private final AtomicInteger requestsUntilOutage = new AtomicInteger(Integer.MAX_VALUE);
   private volatile Reply expiredSessionReply = new Reply(401, "");
@@ -132,6 +135,7 @@ final class PolicyDownloadTest {
       return expiredSessionReply;
     }
     String part = exchange.getRequestURI().getPath().split("/", -1)[2];
+    lastQueries.put(part, exchange.getRequestURI().getQuery());
     if (faults.containsKey(part)) {
       return faults.get(part);
     }
@@ -266,15 +270,20 @@ final class PolicyDownloadTest {
   }
 
   @Test
-void aServiceThatRangerAdminHasDeletedGrantsNothing() {
-String body = "{\"msgDesc\":\"VXResponse={msgDesc={\\\"RANGER_ERROR_SERVICE_NOT_FOUND: ServiceName=%s\\\"}}\"}";
-publish(granting());
-faults.put("plugins", new Reply(404, body.replace("%s", "nyala_hive2"))); refresher.refresh();
-assertThat(read("t")).isEqualTo("all rows");
-faults.put("plugins", new Reply(404, body.replace("%s", "nyala_hive"))); refresher.refresh();
-assertThat(read("t")).isEqualTo(DENIED); assertThat(cache).doesNotExist(); }
+  void aServiceThatRangerAdminHasDeletedGrantsNothing() {
+    String body =
+        "{\"msgDesc\":\"VXResponse={msgDesc={\\\"RANGER_ERROR_SERVICE_NOT_FOUND: ServiceName=%s\\\"}}\"}";
+    publish(granting());
+    faults.put("plugins", new Reply(404, body.replace("%s", "nyala_hive2")));
+    refresher.refresh();
+    assertThat(read("t")).isEqualTo("all rows");
+    faults.put("plugins", new Reply(404, body.replace("%s", "nyala_hive")));
+    refresher.refresh();
+    assertThat(read("t")).isEqualTo(DENIED);
+    assertThat(cache).doesNotExist();
+  }
 
-@ParameterizedTest
+  @ParameterizedTest
   @ValueSource(ints = {200, 302, 401, 419})
   void anExpiredSessionIsReplacedWhateverTheProxyAnswers(int status) {
     expiredSessionReply = new Reply(status, "<html>Log in</html>");
@@ -285,5 +294,28 @@ assertThat(read("t")).isEqualTo(DENIED); assertThat(cache).doesNotExist(); }
     publish(granting().deny("sales/t/*", "alice", "select"));
     assertThat(read("t")).isEqualTo(DENIED);
     assertThat(read("open")).isEqualTo("all rows");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plugins", "roles"})
+  void eachDownloadIsReportedWithANewActivationTime(String part) {
+    publish(granting());
+    long first = activationTimeOfNextPoll(part);
+    assertThat(activationTimeOfNextPoll(part)).isPositive().isEqualTo(first);
+    publish(granting());
+    assertThat(activationTimeOfNextPoll(part)).isGreaterThan(first);
+  }
+
+  private long activationTimeOfNextPoll(String part) {
+    refresher.refresh();
+    return Long.parseLong(lastQueries.get(part).replaceAll(".*lastActivationTime=(\\d+).*", "$1"));
+  }
+
+  @Test
+  void rangerFindsTheHostInThePluginId() {
+    assertThat(
+            new RangerRESTUtils()
+                .getHostnameFromPluginId(RestPolicySource.localPluginId("cm_hive"), "cm_hive"))
+        .isEqualTo(FileAuditLog.localHostName());
   }
 }

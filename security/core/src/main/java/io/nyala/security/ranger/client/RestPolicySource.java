@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.nyala.security.PolicyAdminKeys;
+import io.nyala.security.audit.FileAuditLog;
 import io.nyala.security.kerberos.KerberosLogin;
 import io.nyala.security.kerberos.SpnegoToken;
 import io.nyala.security.ranger.policy.PolicyJson;
@@ -106,6 +107,12 @@ public final class RestPolicySource implements PolicySource {
   /** The parts whose last download failed, with the failure. */
   private final Map<Part, IOException> failures = new EnumMap<>(Part.class);
 
+  /**
+   * When each part was last received, in epoch milliseconds. A Ranger Admin records a plugin's
+   * active version only if this time has changed.
+   */
+  private final Map<Part, Long> activationTimes = new EnumMap<>(Part.class);
+
   /** Whether the current call of {@link #fetch} has changed a part. */
   private boolean hasChanges;
 
@@ -158,6 +165,11 @@ public final class RestPolicySource implements PolicySource {
     this.login = login;
     this.pluginId = pluginId;
     this.onQuestionsPending = onQuestionsPending;
+  }
+
+  /** Returns the plugin id of this host's coordinator, in the form that a Ranger Admin parses. */
+  public static String localPluginId(String serviceName) {
+    return "nyala@" + FileAuditLog.localHostName() + "-" + serviceName;
   }
 
   @Override
@@ -353,7 +365,9 @@ public final class RestPolicySource implements PolicySource {
             + (updateTime == null
                 ? ""
                 : "&" + UPDATE_TIME_PARAMETER + "=" + updateTime.toInstant().toEpochMilli())
-            + "&lastActivationTime=0&pluginId="
+            + "&lastActivationTime="
+            + activationTimes.getOrDefault(part, 0L)
+            + "&pluginId="
             + urlEncode(pluginId)
             + "&clusterName=&supportsPolicyDeltas=false&pluginCapabilities=0";
     URI uri = URI.create(baseUri + part.path + urlEncode(serviceName) + query);
@@ -381,6 +395,10 @@ public final class RestPolicySource implements PolicySource {
       throw downloadError(part, response);
     }
     T content = status == 200 ? PolicyJson.mapper().readValue(response.body(), type) : null;
+    if (content != null) {
+      activationTimes.merge(
+          part, System.currentTimeMillis(), (last, now) -> Math.max(last + 1, now));
+    }
     response.headers().allValues("Set-Cookie").stream()
         .map(header -> header.split(";", 2)[0].trim())
         .filter(cookie -> cookie.toUpperCase(Locale.ROOT).startsWith(SESSION_COOKIE_PREFIX))
@@ -416,12 +434,15 @@ public final class RestPolicySource implements PolicySource {
   }
 
   /**
- * Looks for Ranger's marker, because a proxy or a starting server sends 404 too. From version 2.5
- * on, Ranger puts the marker into a JSON string, which escapes its quotes.
- */
-private boolean confirmsUnknownService(String body) { return body.replace("\\\"", "\"").contains(RangerServiceNotFoundException.buildExceptionMsg(serviceName)); }
+   * Looks for Ranger's marker, because a proxy or a starting server sends 404 too. From version 2.5
+   * on, Ranger puts the marker into a JSON string, which escapes its quotes.
+   */
+  private boolean confirmsUnknownService(String body) {
+    return body.replace("\\\"", "\"")
+        .contains(RangerServiceNotFoundException.buildExceptionMsg(serviceName));
+  }
 
-private HttpResponse<byte[]> send(URI uri) throws IOException, InterruptedException {
+  private HttpResponse<byte[]> send(URI uri) throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(uri).timeout(TIMEOUT).header("Accept", "application/json");
     if (sessionCookie != null) {

@@ -104,7 +104,7 @@ final class PolicyChecks {
                   site.get(SecurityKeys.POLICY_ADMIN_URL),
                   service,
                   login.value(),
-                  "nyala-check@" + login.value().principal(),
+                  RestPolicySource.localPluginId(service),
                   PolicyTls.loadTrustedCertificates(site),
                   () -> {});
           int count;
