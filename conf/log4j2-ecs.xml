@@ -16,6 +16,10 @@
     <Logger name="org.eclipse.jetty.util.HostPort" level="ERROR"/>
     <!-- The kernel warns about each table that it reads without _last_checkpoint. -->
     <Logger name="io.delta.kernel" level="ERROR"/>
+    <!-- Nyala downloads the tags itself, which Ranger's engine reports as an error at each change of policies. -->
+    <Logger name="org.apache.ranger.plugin.contextenricher.RangerTagEnricher" level="WARN">
+      <RegexFilter regex="No value specified for tagRetrieverClassName.*" onMatch="DENY" onMismatch="NEUTRAL"/>
+    </Logger>
     <Root level="WARN"><AppenderRef ref="console"/></Root>
   </Loggers>
 </Configuration>

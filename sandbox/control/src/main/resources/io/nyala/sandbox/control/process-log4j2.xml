@@ -14,6 +14,10 @@
     <Logger name="org.eclipse.jetty.util.HostPort" level="ERROR"/>
     <!-- The kernel warns about each table that it reads without _last_checkpoint. -->
     <Logger name="io.delta.kernel" level="ERROR"/>
+    <!-- Nyala downloads the tags itself, which Ranger's engine reports as an error at each change of policies. -->
+    <Logger name="org.apache.ranger.plugin.contextenricher.RangerTagEnricher" level="WARN">
+      <RegexFilter regex="No value specified for tagRetrieverClassName.*" onMatch="DENY" onMismatch="NEUTRAL"/>
+    </Logger>
     <Logger name="org.apache.hadoop.hdfs.server" level="WARN"/>
     <!-- It warns of every commit that is not a compaction. -->
     <Logger name="org.apache.hadoop.hive.metastore.txn.jdbc.functions.CommitTxnFunction" level="ERROR"/>
