@@ -34,7 +34,15 @@ import org.jspecify.annotations.Nullable;
 @Produces(MediaType.APPLICATION_JSON)
 public final class ExchangeResource {
   /** The content of an export file. Ranger Admin writes further fields, which are ignored. */
-  @JsonIgnoreProperties(ignoreUnknown = true)
+  @JsonIgnoreProperties({
+    "startIndex",
+    "pageSize",
+    "totalCount",
+    "resultSize",
+    "sortType",
+    "sortBy",
+    "queryTimeMS"
+  })
   record PolicyFile(
       @Nullable Map<String, Object> metaDataInfo, @Nullable List<RangerPolicy> policies) {}
 
@@ -115,7 +123,7 @@ public final class ExchangeResource {
         request);
   }
 
-  private static <T> @Nullable T readFormPart(
+  static <T> @Nullable T readFormPart(
       HttpServletRequest request, String name, TypeReference<T> type) {
     try {
       Part part = request.getPart(name);

@@ -1,5 +1,6 @@
 package io.nyala.security.admin;
 
+import io.nyala.security.admin.store.Policies;
 import io.nyala.security.admin.store.PolicyStore;
 import io.nyala.spi.catalog.SystemDatabase;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ final class InitialPolicies {
     item.setAccesses(new ArrayList<>(List.of(new RangerPolicyItemAccess(access, true))));
     RangerPolicy policy = new RangerPolicy();
     policy.setService(service);
-    policy.setName(name + " for administrators");
+    policy.setName(name + Policies.INITIAL_NAME_SUFFIX);
     policy.setResources(wildcardResources);
     policy.setPolicyItems(new ArrayList<>(List.of(item)));
     return policy;

@@ -210,6 +210,7 @@ public final class PolicyAdminServer implements AutoCloseable {
     resources.register(new NameResource(evaluations::findNames, groups));
     resources.register(
         new ExchangeResource(store, authorization, authorizedPolicies, warnings, clock));
+    resources.register(new RoleImportResource(store, authorization));
     resources.register(new OpenApiResource(resources));
     resources.register(new GrantResource(new PolicyGrants(store), authorization));
     ChangeIds changeIds = new ChangeIds();

@@ -22,6 +22,7 @@ import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerService;
 import org.apache.ranger.plugin.model.RangerServiceTags;
 import org.apache.ranger.plugin.store.ServicePredicateUtil;
+import org.apache.ranger.plugin.util.ServiceTags;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,13 +166,14 @@ public final class ServiceResource {
   @PUT
   @Path("/{service}/tags")
   public void changeTags(
-      @PathParam("service") String service,
-      RangerServiceTags tags,
-      @Context HttpServletRequest request) {
-    store
-        .tags()
-        .applyChanges(
-            service, tags, authorization.requireAdministrator(request, "tags-change", service));
+      @PathParam("service") String service, ServiceTags tags, @Context HttpServletRequest request) {
+    String user = authorization.requireAdministrator(request, "tags-change", service);
+    if (Boolean.TRUE.equals(tags.getIsDelta())) {
+      throw PolicyAdminException.invalidRequest(
+          "isDelta: a delta cannot be imported. Download the tags with lastKnownVersion=-1");
+    }
+    // The format of a download includes all fields of the public interface's format.
+    store.tags().applyChanges(service, RangerServiceTags.toRangerServiceTags(tags), user);
   }
 
   static void requireSameId(@Nullable Long idInBody, long idInPath) {

@@ -9,6 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicyResourceSignature;
 import org.apache.ranger.plugin.model.RangerRole;
@@ -30,6 +32,9 @@ public final class Policies {
    * The key in a policy's {@code options} under which responses list warnings. It is not stored.
    */
   public static final String WARNINGS_OPTION = "nyala.warnings";
+
+  /** Ends the names of the policies that a new store has. */
+  public static final String INITIAL_NAME_SUFFIX = " for administrators";
 
   private final PolicyTransactions transactions;
   private final VersionedObjects versionedObjects;
@@ -206,12 +211,46 @@ public final class Policies {
               }
             }
           }
+          Set<String> components =
+              definitions.listAll(connection).stream()
+                  .map(RangerServiceDef::getName)
+                  .collect(Collectors.toSet());
+          List<RangerPolicy> initial =
+              Tables.POLICIES.listAll(connection).stream()
+                  .filter(ImportedPolicies::isInitial)
+                  .toList();
+          List<String> errors = new ArrayList<>();
           for (RangerPolicy policy : imported) {
-            policy.setId(null);
-            createOrReplace(connection, policy, user);
+            try {
+              ImportedPolicies.adapt(policy, components);
+              makeRoomFor(connection, policy, initial, user);
+              createOrReplace(connection, policy, user);
+            } catch (PolicyAdminException e) {
+              if (e.status() != 400) {
+                throw e;
+              }
+              errors.add(
+                  ImportedPolicies.describe(policy) + " cannot be imported: " + e.getMessage());
+            }
+          }
+          if (!errors.isEmpty()) {
+            throw PolicyAdminException.invalidRequest(errors);
           }
           return imported.size();
         });
+  }
+
+  /** Lets the store's first policies stay beside Ranger's defaults, which have equal resources. */
+  private void makeRoomFor(
+      Connection connection, RangerPolicy imported, List<RangerPolicy> initial, String user)
+      throws SQLException {
+    for (RangerPolicy policy : initial) {
+      if (ImportedPolicies.collides(imported, policy)) {
+        RangerPolicy current = getOrThrow(connection, policy.getId());
+        ImportedPolicies.respellResources(current);
+        update(connection, current, current.getId(), user);
+      }
+    }
   }
 
   /**

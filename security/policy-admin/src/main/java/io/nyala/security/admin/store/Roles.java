@@ -3,8 +3,12 @@ package io.nyala.security.admin.store;
 import io.nyala.security.admin.store.ChangeLog.Change;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.ranger.plugin.errors.ValidationErrorCode;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerRole;
@@ -98,6 +102,40 @@ public final class Roles {
         });
   }
 
+  /**
+   * Stores all roles or none. A role may precede the roles that are its members.
+   *
+   * @return the number of created and replaced roles
+   */
+  public int importAll(List<RangerRole> roles, boolean replacesExisting, String user) {
+    return transactions.write(
+        connection -> {
+          Set<String> names = namesOf(connection);
+          roles.forEach(role -> names.add(role.getName()));
+          int count = 0;
+          for (RangerRole role : roles) {
+            try {
+              validate(role, names);
+            } catch (PolicyAdminException e) {
+              throw PolicyAdminException.invalidRequest(
+                  "The role '" + role.getName() + "' cannot be imported: " + e.getMessage());
+            }
+            Optional<RangerRole> old = Tables.ROLES.findByName(connection, "", role.getName());
+            role.setVersion(null);
+            role.setCreatedByUser(user);
+            if (old.isEmpty()) {
+              versionedObjects.create(connection, Tables.ROLES, role, user);
+              count++;
+            } else if (replacesExisting) {
+              versionedObjects.update(connection, Tables.ROLES, role, old.get(), user);
+              count++;
+            }
+          }
+          incrementRoleAndPolicyVersions(connection);
+          return count;
+        });
+  }
+
   /** Deletes a role. Fails if a policy or another role refers to this role. */
   public void delete(long id, String user) {
     transactions.write(
@@ -135,15 +173,29 @@ public final class Roles {
     }
   }
 
+  private static Set<String> namesOf(Connection connection) throws SQLException {
+    return Tables.ROLES.listAll(connection).stream()
+        .map(RangerRole::getName)
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
   private static void validate(Connection connection, RangerRole role) throws SQLException {
+    validate(role, role.getRoles().isEmpty() ? Set.of() : namesOf(connection));
+  }
+
+  private static void validate(RangerRole role, Set<String> knownRoles) {
+    if (Stream.of(role.getUsers(), role.getGroups(), role.getRoles())
+        .flatMap(List::stream)
+        .anyMatch(member -> member == null || member.getName() == null)) {
+      throw PolicyAdminException.invalidRequest("A member of the role has no name. Remove it");
+    }
     if (role.getName() == null || !role.getName().matches("[A-Za-z0-9_.@-]{1,255}")) {
       throw PolicyAdminException.invalidRequest(
           "name: must have 1 to 255 characters. Use only letters, digits and the characters _ . @"
               + " -");
     }
     for (RangerRole.RoleMember member : role.getRoles()) {
-      boolean exists = Tables.ROLES.findByName(connection, "", member.getName()).isPresent();
-      if (!exists || member.getName().equals(role.getName())) {
+      if (!knownRoles.contains(member.getName()) || member.getName().equals(role.getName())) {
         throw PolicyAdminException.invalidRequest(
             "roles: the role "
                 + member.getName()
