@@ -79,6 +79,8 @@ final class DeltaTablesTest {
                 List.of("default", "other"),
                 // Hadoop's cache would return the file system of an earlier test.
                 Map.of(
+                    "nyala.spark.timezone",
+                    "Europe/Berlin",
                     "fs.file.impl",
                     ObservedFiles.class.getName(),
                     "fs.file.impl.disable.cache",
@@ -500,6 +502,25 @@ final class DeltaTablesTest {
   private static LocalServer.Client annOn(String table, UnaryOperator<TestAccessControl> policies) {
     return lab.server.client(
         "ann", policies.apply(new TestAccessControl().allow("ann", "default/" + table)));
+  }
+
+  @Test
+  void theZoneOfASessionDoesNotMovePartitions() throws Exception {
+    DeltaLab.edit(
+        lab.register("keys", "zoned"),
+        1,
+        "\"ts\":\"2024-07-01[^\"]*",
+        "\"ts\":\"2024-07-01 12:00:00");
+    LocalServer.Client ann =
+        annOn(
+            "zoned",
+            policies ->
+                policies.rowFilter(
+                    "ann", "default.zoned", "ts = timestamplocaltz '2024-07-01 10:00:00 UTC'"));
+    for (String zone : List.of("UTC", "Asia/Tokyo")) {
+      assertThat(ann.ask("set time zone " + zone).error()).isEmpty();
+      assertThat(ann.ask("select id from zoned").text()).isEqualTo("[[1]]");
+    }
   }
 
   @Test

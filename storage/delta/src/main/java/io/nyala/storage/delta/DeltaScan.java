@@ -59,7 +59,7 @@ final class DeltaScan implements PrunableScan, LimitableScan {
     this.tables = tables;
     this.splitPlanner = splitPlanner;
     this.spec = request.spec();
-    this.selection = new FileSelection(version, request, spec);
+    this.selection = new FileSelection(version, request, spec, tables.sparkZone());
     for (int i = 0; i < spec.outputColumns().size(); i++) {
       ScanColumn column = spec.outputColumns().get(i);
       int key =
@@ -124,7 +124,7 @@ final class DeltaScan implements PrunableScan, LimitableScan {
       spec =
           spec.withPushedConditions(
               Stream.concat(spec.pushedConditions().stream(), conditions.stream()).toList());
-      selection = new FileSelection(version, request, spec);
+      selection = new FileSelection(version, request, spec, tables.sparkZone());
       filesByPartition = null;
     }
   }

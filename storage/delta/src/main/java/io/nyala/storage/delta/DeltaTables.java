@@ -20,6 +20,7 @@ import io.nyala.storage.service.TableProvider;
 import io.nyala.storage.split.FileStatusCache;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,6 +105,10 @@ final class DeltaTables {
           }
           return remember(key, loaded);
         });
+  }
+
+  ZoneId sparkZone() {
+    return services.config().read().sparkZone();
   }
 
   private DeltaVersion toVersion(DeltaDirectory directory, Snapshot snapshot) throws IOException {

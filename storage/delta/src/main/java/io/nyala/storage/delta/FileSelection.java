@@ -50,7 +50,7 @@ final class FileSelection {
   private final Map<List<String>, List<Literal>> valuesByPartition = new HashMap<>();
   private final Set<List<String>> prunedPartitions = new HashSet<>();
 
-  FileSelection(DeltaVersion version, ScanRequest request, ScanSpec scan) {
+  FileSelection(DeltaVersion version, ScanRequest request, ScanSpec scan, ZoneId zone) {
     EvaluationContext context =
         EvaluationContext.of(request.constants(), CancellationToken.checkingThreadInterrupt());
     List<Expression> conjuncts = new ArrayList<>();
@@ -66,7 +66,7 @@ final class FileSelection {
     }
     conjuncts.addAll(request.partitionConditions());
     this.version = version;
-    this.zone = context.zone();
+    this.zone = zone;
     this.pruner = new PartitionPruner(version.schema().partitionColumns(), context);
     this.partitionConditions =
         version.schema().partitionColumns().isEmpty()
@@ -136,7 +136,7 @@ final class FileSelection {
     return List.copyOf(values);
   }
 
-  /** As in Spark, an instant without a zone is in the session's zone. */
+  /** An instant without a zone is in the zone of the site's Spark, which no session can change. */
   private Literal parse(DataType type, String text) {
     if (text.isEmpty() || type.kind() == TypeKind.UNSUPPORTED) {
       return new Literal(type.kind() == TypeKind.UNSUPPORTED ? DataType.VOID : type, null);
