@@ -12,6 +12,7 @@ import static io.nyala.spi.type.DataType.TIMESTAMP;
 import static io.nyala.spi.type.DataType.TIMESTAMPLOCALTZ;
 
 import io.nyala.semantics.cast.InstantKernels;
+import io.nyala.semantics.cast.ZonedCasts;
 import io.nyala.semantics.function.Arguments;
 import io.nyala.semantics.function.CallRewrite;
 import io.nyala.semantics.function.FunctionProperties;
@@ -44,6 +45,7 @@ final class DateFunctions {
     addDatePartFunctions(table);
     addArithmeticFunctions(table);
     addConversionFunctions(table);
+    addZonedCasts(table);
   }
 
   private static void addDatePartFunctions(FunctionTable table) {
@@ -230,6 +232,26 @@ final class DateFunctions {
         .overload(DOUBLE, TIMESTAMP, TIMESTAMP)
         .overload(DOUBLE, TIMESTAMP, TIMESTAMP, BOOLEAN)
         .kernel(DateKernels.class, "monthsBetween");
+  }
+
+  private static void addZonedCasts(FunctionTable table) {
+    table
+        .scalar("$$instant", "$$instant(time, zone) - the instant of a local time in a zone")
+        .overload(TIMESTAMPLOCALTZ, TIMESTAMP, STRING)
+        .overload(TIMESTAMPLOCALTZ, STRING, STRING)
+        .kernel(ZonedCasts.class, "toInstant");
+    table
+        .scalar("$$local_time", "$$local_time(instant, zone) - the local time in a zone")
+        .overload(TIMESTAMP, TIMESTAMPLOCALTZ, STRING)
+        .kernel(ZonedCasts.class, "toTimestamp");
+    table
+        .scalar("$$local_text", "$$local_text(instant, zone) - the instant as text in a zone")
+        .overload(STRING, TIMESTAMPLOCALTZ, STRING)
+        .kernel(ZonedCasts.class, "toText");
+    table
+        .scalar("$$parse_time", "$$parse_time(text) - the local time that unix_timestamp reads")
+        .overload(TIMESTAMP, STRING)
+        .kernel(DateKernels.class, "parseLocalTime");
   }
 
   private static void addConversionFunctions(FunctionTable table) {

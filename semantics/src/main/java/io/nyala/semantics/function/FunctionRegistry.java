@@ -104,8 +104,13 @@ public final class FunctionRegistry {
                 new NyalaException(ErrorCode.INVALID_FUNCTION, "Invalid function '" + name + "'"));
   }
 
-  /** Returns all functions, including operators, in the order of their names. */
+  /**
+   * Returns all functions, including operators, in the order of their names. Omits the functions
+   * that only the planner calls, whose names begin with two dollar signs.
+   */
   public Collection<FunctionDefinition> functions() {
-    return functions.values();
+    return functions.values().stream()
+        .filter(function -> !function.name().startsWith("$$"))
+        .toList();
   }
 }

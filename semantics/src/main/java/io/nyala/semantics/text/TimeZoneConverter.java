@@ -84,6 +84,10 @@ public final class TimeZoneConverter {
     return this;
   }
 
+  public ZoneId zone() {
+    return zone;
+  }
+
   /** Appends the zone's name. */
   public void appendZoneName(BytesBuilder result) {
     result.append(zoneName, 0, zoneName.length);

@@ -56,6 +56,11 @@ public record QueryConstants(
         queryId, startTime, zone, user, groups, randomSeed, share, tenantFileSystems);
   }
 
+  public QueryConstants withZone(ZoneId other) {
+    return new QueryConstants(
+        queryId, startTime, other, user, groups, randomSeed, pool, tenantFileSystems);
+  }
+
   public QueryConstants withRandomSeed(long seed) {
     return new QueryConstants(
         queryId, startTime, zone, user, groups, seed, pool, tenantFileSystems);

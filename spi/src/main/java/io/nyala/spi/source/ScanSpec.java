@@ -36,6 +36,9 @@ public record ScanSpec(
     Map<String, String> tableParameters,
     Optional<BucketSpec> buckets,
     List<AuthorizedRead> remoteReads) {
+  /** The table parameter in which the planner gives readers a zone in place of the session's. */
+  public static final String ZONE_PARAMETER = "nyala.scan.time.zone";
+
   public ScanSpec {
     fileColumns = List.copyOf(fileColumns);
     outputColumns = List.copyOf(outputColumns);

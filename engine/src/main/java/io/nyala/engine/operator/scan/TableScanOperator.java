@@ -18,6 +18,7 @@ import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SourceContext;
 import io.nyala.spi.source.SourceStatistics;
 import io.nyala.spi.vector.VectorBatch;
+import java.time.ZoneId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -99,9 +100,10 @@ public final class TableScanOperator implements SourceOperator {
     this.splitFilter = runtimeSplitFilter;
     this.runtimeFilterPushdown = runtimeFilterPushdown;
     this.sourceFactory = sourceFactory;
+    String zone = scan.tableParameters().get(ScanSpec.ZONE_PARAMETER);
     this.sourceContext =
         new SourceContext(
-            context.constants(),
+            zone == null ? context.constants() : context.constants().withZone(ZoneId.of(zone)),
             context.batchRows(),
             context.memory(),
             context.cancellation(),

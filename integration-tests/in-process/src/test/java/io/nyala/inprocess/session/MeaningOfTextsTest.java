@@ -105,8 +105,7 @@ final class MeaningOfTextsTest {
     }
     String comparison = "z > '1970-01-01 01:00:00'";
     assertThat(filtered(comparison, "UTC").ask("select a from times").text()).isEqualTo("[]");
-    assertThat(filtered(comparison, "+18:00").ask("select a from times").error())
-        .startsWith("ACCESS_DENIED");
+    assertThat(filtered(comparison, "+18:00").ask("select a from times").text()).isEqualTo("[]");
     assertThat(
             admin().ask("alter view vo set tblproperties ('hive.local.time.zone' = 'UTC')").error())
         .contains("time zone of the session");

@@ -8,7 +8,6 @@ import io.nyala.spi.session.SqlDialect;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,8 +41,14 @@ public final class TextSettings {
 
   private final Function<String, @Nullable String> values;
   private final SqlDialect dialect;
+  private final boolean isUnderPolicy;
 
   private TextSettings(Function<String, @Nullable String> values) {
+    this(values, false);
+  }
+
+  private TextSettings(Function<String, @Nullable String> values, boolean isUnderPolicy) {
+    this.isUnderPolicy = isUnderPolicy;
     this.values = values;
     this.dialect = parseDialect(values.apply(SqlDialect.SETTING), SqlDialect.HIVE);
   }
@@ -56,9 +61,22 @@ public final class TextSettings {
     return new TextSettings(key -> context.settings().get(SITE_PREFIX + key));
   }
 
-  /** Returns the time zone of row filters and masks; empty if they use that of the session. */
-  public static Optional<ZoneId> zoneOfPolicies(PlannerContext context) {
-    return Optional.ofNullable(context.settings().get(POLICY_ZONE)).map(ZoneId::of);
+  /** Returns the time zone of row filters and masks, which is that of a new session. */
+  public static ZoneId zoneOfPolicies(PlannerContext context) {
+    return ZoneId.of(context.setting(POLICY_ZONE, "UTC"));
+  }
+
+  /** Returns a copy with the given answer to {@link #isUnderPolicy}. */
+  public TextSettings underPolicy(boolean isUnder) {
+    return new TextSettings(values, isUnder);
+  }
+
+  /**
+   * Returns whether the text is a row filter or mask, or computes the input of one. Such a text
+   * must not follow the session's time zone or database, as other views do.
+   */
+  public boolean isUnderPolicy() {
+    return isUnderPolicy;
   }
 
   public static TextSettings ofView(TableSnapshot view, PlannerContext context) {
@@ -71,7 +89,8 @@ public final class TextSettings {
   /** Returns these settings, with the values of a view's properties in their place. */
   public TextSettings overriddenBy(Map<String, String> properties) {
     return new TextSettings(
-        key -> properties.containsKey(key) ? properties.get(key) : values.apply(key));
+        key -> properties.containsKey(key) ? properties.get(key) : values.apply(key),
+        isUnderPolicy);
   }
 
   /** Returns how to parse a view that has these properties. */

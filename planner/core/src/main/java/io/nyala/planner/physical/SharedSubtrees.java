@@ -7,6 +7,7 @@ import io.nyala.planner.logical.SharedRows;
 import io.nyala.planner.stats.ColumnEstimate;
 import io.nyala.planner.stats.Estimator;
 import io.nyala.spi.security.AccessDecision;
+import io.nyala.spi.source.ScanSpec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -177,6 +178,7 @@ final class SharedSubtrees {
     } else if (rel instanceof RawTableScan scan) {
       key.add(scan.table().name());
       key.add(scan.table().snapshotId());
+      key.add(scan.table().parameters().getOrDefault(ScanSpec.ZONE_PARAMETER, ""));
       key.add(scan.columnPositions());
       key.add(scan.nestedPartsToRead());
       key.add(scan.conditions());

@@ -7,6 +7,7 @@ import io.nyala.semantics.value.ByteRange;
 import io.nyala.semantics.value.BytesBuilder;
 import io.nyala.semantics.value.NullFlag;
 import io.nyala.semantics.value.TimestampHolder;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -90,7 +91,8 @@ public final class SqlDateFormat {
     if (parser == null) {
       parser =
           new SqlDateParser(
-              SqlDatePattern.of(patternText.toString()), context.localQueryTime().getYear());
+              SqlDatePattern.of(patternText.toString()),
+              context.queryTime().atOffset(ZoneOffset.UTC).getYear());
     }
     return parser;
   }

@@ -166,9 +166,9 @@ public final class CallBuilder {
       parameterTypes.ifPresent(types -> types.recordConversion(value, type));
       return rexBuilder.literal(null, type);
     }
-    policyZone.ifPresent(zone -> zone.checkCast(typeOf(value), type));
-    return spark
-        .flatMap(rules -> rules.convert(value, type))
+    return policyZone
+        .flatMap(zone -> zone.cast(value, type))
+        .or(() -> spark.flatMap(rules -> rules.convert(value, type)))
         .or(() -> convertLiteralExactly(value, type))
         .orElseGet(() -> rexBuilder.cast(value, type));
   }
@@ -238,12 +238,9 @@ public final class CallBuilder {
     if (calciteOperator != null) {
       return rexBuilder.makeCall(calciteOperator, converted);
     }
-    Optional<List<RexNode>> withZone = policyZone.flatMap(zone -> zone.withZone(name, converted));
-    if (withZone.isPresent()) {
-      return rexBuilder.makeCall(
-          new NyalaFunction(
-              resolveOverload(definition, withZone.get(), location), enclosingViewOrPolicy),
-          withZone.get());
+    Optional<RexNode> inZone = policyZone.flatMap(zone -> zone.call(function, converted));
+    if (inZone.isPresent()) {
+      return inZone.get();
     }
     return switch (name) {
       case "positive" -> converted.get(0);

@@ -9,7 +9,6 @@ import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.analyzer.scope.TextReplacements;
 import io.nyala.planner.analyzer.strict.StrictMode;
 import io.nyala.planner.authorization.AccessTracker;
-import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.authorization.ColumnUse;
 import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.logical.HiveRexBuilder;
@@ -53,7 +52,6 @@ public final class ExpressionAnalyzer {
   private final CallBuilder callBuilder;
   private final HiveRexBuilder rexBuilder;
   private final PlannerContext plannerContext;
-  private final AuthorizationMode authorizationMode;
   private final DateFormatterArgument dateFormatterArgument;
   private final DialectCalls dialectCalls;
   private final UserFunctionAnalyzer userFunctionAnalyzer;
@@ -76,7 +74,6 @@ public final class ExpressionAnalyzer {
     this.nameResolver = new NameResolver(accessTracker);
     this.rexBuilder = analysisContext.rexBuilder();
     this.plannerContext = analysisContext.plannerContext();
-    this.authorizationMode = analysisContext.authorizationMode();
     this.callBuilder = new CallBuilder(analysisContext);
     this.dateFormatterArgument = new DateFormatterArgument(analysisContext);
     this.dialectCalls = new DialectCalls(analysisContext, callBuilder);
@@ -475,8 +472,7 @@ public final class ExpressionAnalyzer {
         && call.arguments().get(0) instanceof SqlExpression.InSubquery subquery) {
       return Optional.of(subqueryAnalyzer.analyzeNotIn(subquery));
     }
-    Optional<Literal> sessionValue =
-        SessionFunctions.evaluate(call, plannerContext, authorizationMode);
+    Optional<Literal> sessionValue = SessionFunctions.evaluate(call, analysisContext);
     if (sessionValue.isPresent()) {
       accessTracker.markSessionDependent();
       return Optional.of(rexBuilder.literal(sessionValue.get()));

@@ -1,7 +1,7 @@
 package io.nyala.planner.analyzer.expression;
 
+import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.authorization.AuthorizationMode;
-import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.security.UserIdentity;
@@ -20,19 +20,17 @@ final class SessionFunctions {
   /**
    * Returns the value of a call; empty if the function is not a session function.
    *
-   * @param mode tells where the call is written: in the statement itself, in a view, or in a row
-   *     filter or mask. The mode matters only for {@code logged_in_user()}. If user A has logged in
-   *     and impersonates user B, {@code logged_in_user()} normally returns A. Inside a view, row
-   *     filter or mask it returns B
+   * @param context tells where the call is written: in the statement itself, in a view, or in a row
+   *     filter or mask. If user A has logged in and impersonates user B, {@code logged_in_user()}
+   *     normally returns A. Inside a view, row filter or mask it returns B
    */
-  static Optional<Literal> evaluate(
-      SqlExpression.Call call, PlannerContext context, AuthorizationMode mode) {
+  static Optional<Literal> evaluate(SqlExpression.Call call, AnalysisContext context) {
     if (!call.arguments().isEmpty()) {
       return Optional.empty();
     }
     return call.name().equals("pid")
         ? Optional.of(new Literal(DataType.INT, ProcessHandle.current().pid()))
-        : text(call, context, mode).map(value -> new Literal(DataType.STRING, value));
+        : text(call, context).map(value -> new Literal(DataType.STRING, value));
   }
 
   private static String hostName() {
@@ -43,14 +41,20 @@ final class SessionFunctions {
     }
   }
 
-  private static Optional<String> text(
-      SqlExpression.Call call, PlannerContext context, AuthorizationMode mode) {
-    UserIdentity identity = context.accessContext().identity();
+  private static Optional<String> text(SqlExpression.Call call, AnalysisContext context) {
+    UserIdentity identity = context.plannerContext().accessContext().identity();
     return switch (call.name()) {
-      case "current_database", "current_schema" -> Optional.of(context.currentDatabase());
+      case "current_database", "current_schema" ->
+          Optional.of(
+              context.isUnderPolicy()
+                  ? context.defaultDatabase()
+                  : context.plannerContext().currentDatabase());
       case "current_user" -> Optional.of(identity.user());
       case "logged_in_user" ->
-          Optional.of(mode == AuthorizationMode.USER ? identity.realUser() : identity.user());
+          Optional.of(
+              context.authorizationMode() == AuthorizationMode.USER
+                  ? identity.realUser()
+                  : identity.user());
       case "coordinator" -> Optional.of(hostName());
       case "current_catalog" -> Optional.of("hive");
       case "version", "buildversion" -> Optional.of("4.0.1 (Nyala)");

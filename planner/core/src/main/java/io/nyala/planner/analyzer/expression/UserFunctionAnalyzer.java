@@ -302,6 +302,7 @@ final class UserFunctionAnalyzer {
 
   private RexNode buildCall(
       UserFunction function, UserFunctionKind kind, Signature signature, List<RexNode> arguments) {
+    PolicyTimeZone.checkUserFunction(analysisContext, arguments);
     return analysisContext
         .rexBuilder()
         .makeCall(

@@ -19,6 +19,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.security.TablePolicy.Editor;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.session.SqlDialect;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -194,7 +195,7 @@ public final class AnalysisContext {
         null,
         policyEditor,
         origin.isEmpty() ? TextOrigin.ofView(view.name()) : origin,
-        TextSettings.ofView(view, plannerContext()));
+        TextSettings.ofView(view, plannerContext()).underPolicy(isUnderPolicy()));
   }
 
   /**
@@ -220,7 +221,24 @@ public final class AnalysisContext {
         null,
         textEditor,
         origin.isEmpty() ? TextOrigin.ofPolicy(table) : origin,
-        TextSettings.ofSite(plannerContext()));
+        TextSettings.ofSite(plannerContext()).underPolicy(true));
+  }
+
+  /** Returns the context for the input of a row filter or mask. */
+  public AnalysisContext underPolicy() {
+    return withTextSettings(textSettings.underPolicy(true));
+  }
+
+  /** See {@link TextSettings#isUnderPolicy}. */
+  public boolean isUnderPolicy() {
+    return textSettings.isUnderPolicy();
+  }
+
+  /** Returns the time zone in which the text is computed. */
+  public ZoneId zone() {
+    return isUnderPolicy()
+        ? TextSettings.zoneOfPolicies(plannerContext())
+        : plannerContext().constants().zone();
   }
 
   /** Returns the analysis context for the query that follows a WITH clause. */

@@ -68,6 +68,18 @@ final class PolicyExpressions {
     this.policy = policy;
   }
 
+  /** Returns the context for expanding a view, whose result a row filter or mask may read. */
+  static AnalysisContext contextOfView(AnalysisContext context, TableSnapshot view) {
+    if (context.isUnderPolicy()) {
+      return context;
+    }
+    TablePolicy policy = context.accessTracker().rowFilterAndMasksOf(view);
+    boolean isRead =
+        policy.rowFilter().isPresent()
+            || !policy.masks().values().stream().allMatch("NULL"::equals);
+    return isRead ? context.underPolicy() : context;
+  }
+
   /** Filters the rows by the policy's row filter. */
   RelNode applyRowFilter(RelNode rows, List<Field> fields) {
     if (policy.rowFilter().isEmpty()) {
@@ -154,7 +166,9 @@ final class PolicyExpressions {
   }
 
   private NyalaException invalidPolicyError(String policyPart, NyalaException cause) {
-    if (cause.code() == ErrorCode.POLICY_UNAVAILABLE || cause.code() == ErrorCode.METASTORE_ERROR) {
+    if (cause.code() == ErrorCode.POLICY_UNAVAILABLE
+        || cause.code() == ErrorCode.METASTORE_ERROR
+        || cause.code() == ErrorCode.INVALID_SETTING) {
       return cause;
     }
     log.error("Cannot evaluate the {} of {}; access is denied", policyPart, table, cause);

@@ -1,6 +1,7 @@
 package io.nyala.planner.analyzer.table;
 
 import com.google.common.collect.Sets;
+import io.nyala.planner.analyzer.expression.PolicyTimeZone;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.Field;
@@ -67,10 +68,11 @@ public final class SecureScanBuilder {
     }
     // The scan also reads the columns that the row filter and masks need. The first analysis pass
     // does not know them yet, but it scans all columns of supported types.
-    Set<String> scannedNames =
-        Sets.union(output, firstPassUse.map(TableUse::columnsReadByPolicy).orElse(Set.of()));
+    Set<String> readByPolicy = firstPassUse.map(TableUse::columnsReadByPolicy).orElse(Set.of());
+    Set<String> scannedNames = Sets.union(output, readByPolicy);
     List<Integer> positions = columnPositions(scannable, scannedNames);
-    RawTableScan scan = RawTableScan.create(analysisContext.cluster(), table, positions);
+    TableSnapshot scanned = PolicyTimeZone.forScan(analysisContext, table, readByPolicy);
+    RawTableScan scan = RawTableScan.create(analysisContext.cluster(), scanned, positions);
     TableUse policyReads = TableUse.forPolicyReads(table.name());
     boolean hasPolicy = policy.rowFilter().isPresent() || !policy.masks().isEmpty();
     List<Field> stored =

@@ -14,6 +14,7 @@ import io.nyala.planner.parser.Query.Relation;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -120,7 +121,8 @@ public final class TableExpander {
   private AnalyzedQuery expand(
       TableSnapshot view, Relation.TableReference reference, TableUse use, String key) {
     try {
-      return new ViewExpander(analysisContext).expand(view, use, key);
+      return new ViewExpander(PolicyExpressions.contextOfView(analysisContext, view))
+          .expand(view, use, key);
     } catch (NyalaException e) {
       throw new ViewErrors(analysisContext.parser(), analysisContext.plannerContext())
           .analysisError(view, reference, e);
@@ -225,7 +227,18 @@ public final class TableExpander {
         analysisContext.plannerContext().accessControl().policySubqueryRules();
     String editor = analysisContext.lastEditorOfPolicy().name();
     boolean isDelegated = analysisContext.lastEditorOfPolicy().isDelegated();
-    if ((isDelegated || !subqueryRules.isReadableByPolicies(table.name()))
+    String database = table.name().database();
+    boolean isListed = !isDelegated && subqueryRules.isReadableByPolicies(table.name());
+    if (!isListed
+        && (SystemDatabase.isSystemDatabase(database)
+            || database.equals(SystemDatabase.INFORMATION_SCHEMA))) {
+      throw SemanticErrors.withoutLocation(
+          ErrorCode.ACCESS_DENIED,
+          "A row filter or mask is not permitted to read the table "
+              + table.name()
+              + ", whose rows depend on the reader's rights. Copy the rows that it needs to a table");
+    }
+    if (!isListed
         && subqueryRules
             .editorIdentity(editor)
             .filter(editorIdentity -> mayReadWholeTable(editorIdentity, table))

@@ -54,7 +54,7 @@ public final class ViewDefinitions {
         new SparkQueryTranslator.Reader(
             context.parser(),
             name -> isBuiltIn(context, database(view), name),
-            context.plannerContext().constants().zone(),
+            context.zone(),
             reason -> {
               throw ForeignObjects.refusal(
                   view,

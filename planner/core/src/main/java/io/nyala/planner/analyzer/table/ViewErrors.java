@@ -49,6 +49,7 @@ public final class ViewErrors {
           ErrorCode.CANCELED,
           ErrorCode.TIMED_OUT,
           ErrorCode.STATEMENT_TOO_LARGE,
+          ErrorCode.INVALID_SETTING,
           ErrorCode.POLICY_UNAVAILABLE);
 
   /**
