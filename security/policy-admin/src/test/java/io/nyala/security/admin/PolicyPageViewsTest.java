@@ -378,6 +378,30 @@ class PolicyPageViewsTest {
   }
 
   @Test
+  void theItemsOfAMaskAreSavedInTheirNewOrder() throws Exception {
+    String item =
+        "{'users':['%s'],'accesses':[{'type':'select'}],'dataMaskInfo':{'dataMaskType':'MASK_NULL'}}";
+    String items =
+        "'policyType':1,'dataMaskPolicyItems':[%s,%s]"
+            .formatted(item.formatted("first"), item.formatted("second"));
+    String path =
+        "policy/" + post(API + "policy", policy("ordered", "hr.people.name", items)).get("id");
+    logIn("admin");
+    visit(path);
+    assertThat(browser.text()).contains("cannot use *").doesNotContain("* stands for");
+    click("Move up"); // The first item stays.
+    browser.value("document.querySelector('.item + .item > button:last-child').click()");
+    assertThat(browser.value("document.querySelector('[name=users]').value").asText())
+        .isEqualTo("second");
+    checkLayout("mask");
+    click("Save");
+    awaitText("Saved ordered");
+    assertThat(rest.call("GET", API + path, null).get("dataMaskPolicyItems").toString())
+        .containsSubsequence("second", "first");
+    rest.call("DELETE", API + path, null);
+  }
+
+  @Test
   void aTenantsAdministratorWorksWithinTheTenant() throws Exception {
     logIn("etl");
     assertThat(browser.text()).contains("no interns").doesNotContain("salaries", "Import");
@@ -413,7 +437,7 @@ class PolicyPageViewsTest {
     browser.await("window.saved?.type === 'application/json'");
     assertThat(browser.value("saved.text()").asText()).contains("north").doesNotContain("salaries");
     visit("roles");
-    assertThat(browser.text()).doesNotContain("New role");
+    assertThat(browser.text()).contains("hidden, unless you may grant").doesNotContain("New role");
     click("sales_readers");
     awaitText("Role sales_readers");
     set("names", "bob");

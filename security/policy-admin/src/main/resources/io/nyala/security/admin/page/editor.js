@@ -128,7 +128,9 @@ function resourceFields(policy, definition, isDelegate) {
       container,
       quiet(
         'Separate several names with commas; ',
-        isDelegate ? '* stands for all tables or columns.' : '* stands for any characters.',
+        policy.policyType
+          ? 'masks and row filters cannot use * or ?.'
+          : `* stands for ${isDelegate ? 'all tables or columns' : 'any characters'}.`,
         !policy.policyType && ' Without a table the policy applies to the database itself, not to its tables.',
       ),
     ),
@@ -149,7 +151,7 @@ function editorForm(policy, definition, isDelegate, zones) {
   const resources = resourceFields(policy, definition, isDelegate);
   const kinds = KINDS[policy.policyType ?? 0];
   const items = kinds.map(([kind, title]) =>
-    listFields(kind, title, policy[kind] ?? [], item => itemFields(kind, definition, item)),
+    listFields(kind, title, policy[kind] ?? [], item => itemFields(kind, definition, item), !!policy.policyType),
   );
   const periods = listFields('periods', 'Validity periods', policy.validitySchedules ?? [], periodFields);
   /** @type {() => Policy} */

@@ -17,20 +17,35 @@ import {completing, principals} from './names.js';
  * @param {string} title
  * @param {T[]} entries
  * @param {(entry?: T) => Fields<T>} fieldsOf
+ * @param {boolean} isOrdered whether the first matching entry decides, so that the user can move entries
  * @returns {Fields<T[]>}
  */
-export function listFields(name, title, entries, fieldsOf) {
-  /** @type {Set<Fields<T>>} */
-  const shown = new Set();
+export function listFields(name, title, entries, fieldsOf, isOrdered = false) {
+  /** @type {Fields<T>[]} */
+  const shown = [];
   const create = (/** @type {T | undefined} */ entry) => {
     const fields = fieldsOf(entry);
-    shown.add(fields);
+    shown.push(fields);
     const remove = () => {
-      shown.delete(fields);
+      shown.splice(shown.indexOf(fields), 1);
       node.remove();
       add.focus();
     };
-    const node = element('div', {class: 'item'}, fields.node, button('Remove', remove, 'plain'));
+    const moveUp = () => {
+      const i = shown.indexOf(fields);
+      if (i > 0) {
+        shown.splice(i - 1, 2, fields, shown[i - 1]);
+        // Moving the neighbour keeps the focus on the button.
+        node.after(node.previousElementSibling ?? '');
+      }
+    };
+    const node = element(
+      'div',
+      {class: 'item'},
+      fields.node,
+      button('Remove', remove, 'plain'),
+      isOrdered && button('Move up', moveUp, 'plain'),
+    );
     return node;
   };
   /** @type {HTMLElement} */
@@ -40,8 +55,15 @@ export function listFields(name, title, entries, fieldsOf) {
     added.querySelector('input')?.focus();
   });
   return {
-    node: element('fieldset', {name}, element('legend', {}, title), entries.map(create), add),
-    read: () => [...shown].map(fields => fields.read()),
+    node: element(
+      'fieldset',
+      {name},
+      element('legend', {}, title),
+      isOrdered && quiet('A user gets the first entry that matches.'),
+      entries.map(create),
+      add,
+    ),
+    read: () => shown.map(fields => fields.read()),
   };
 }
 

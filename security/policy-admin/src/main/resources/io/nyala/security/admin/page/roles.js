@@ -60,7 +60,9 @@ export async function showRoles(/** @type {Visit} */ {me}) {
     const more = members.length - MAX_LISTED_MEMBERS;
     return [
       link(role.name, `role/${role.id}`),
-      [joinList(members.slice(0, MAX_LISTED_MEMBERS)), more > 0 && ` and ${more} more`],
+      members.length === 0 && !me.isAdministrator
+        ? quiet('hidden, unless you may grant the role')
+        : [joinList(members.slice(0, MAX_LISTED_MEMBERS)), more > 0 && ` and ${more} more`],
       role.description,
     ];
   };
