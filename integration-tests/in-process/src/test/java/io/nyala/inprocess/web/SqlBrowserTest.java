@@ -277,6 +277,9 @@ final class SqlBrowserTest {
     assertFitsWindows("sql-sample");
     click("a[href^=\"#sql?\"]");
     browser.await(TEXT + ".innerText.includes('FROM `sales`.`orders`')");
+    assertThat(browser.value(TEXT + ".innerText").asText())
+        .contains("SELECT `")
+        .doesNotContain("*");
     assertThat(server.compiled).hasSize(1);
     click("#run");
     assertThat(awaitOutcome()).contains("3 rows");

@@ -275,7 +275,8 @@ export async function show(page) {
   // A link only writes a query into the editor. It never runs one, because anybody can send a link.
   const [database, table] = [page.parameters.get('database'), page.parameters.get('table')];
   if (database && table) {
-    editor.append(`SELECT *\nFROM ${quoteName(database)}.${quoteName(table)}\nLIMIT 100`);
+    const columns = page.parameters.getAll('column').map(quoteName).join(', ') || '*';
+    editor.append(`SELECT ${columns}\nFROM ${quoteName(database)}.${quoteName(table)}\nLIMIT 100`);
     page.setParameters({});
   }
   setTimeout(() => editor.focus());

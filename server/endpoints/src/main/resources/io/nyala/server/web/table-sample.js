@@ -1,7 +1,6 @@
 // @ts-check
 // The sample rows on the page of a table. They are read on request, by a query of the user.
 
-import {queryString} from './api.js';
 import {element, quiet, section, useStyles} from './dom.js';
 import {resultGrid} from './result-grid.js';
 import {notice, problems, progressLine} from './sql-outcome.js';
@@ -42,6 +41,11 @@ export function sampleSection({database, name, columns}, signal) {
     button.ariaDisabled = null;
     await close();
   });
-  const editorLink = element('a', {href: `#sql${queryString({database, table: name})}`}, 'Query this table');
+  const parameters = new URLSearchParams([
+    ['database', database],
+    ['table', name],
+    ...columns.map(column => ['column', column.name]),
+  ]);
+  const editorLink = element('a', {href: `#sql?${parameters}`}, 'Query this table');
   return section('Rows', content, element('p', {class: 'status'}, button, editorLink));
 }
