@@ -7,6 +7,9 @@ import {count, countOf} from './format.js';
 /** Formats a table type of the metastore, such as EXTERNAL_TABLE. */
 export const kindText = kind => kind === 'VIRTUAL_VIEW' ? 'view' : kind.toLowerCase().replaceAll('_', ' ');
 
+/** The metastore's list has managed tables as external ones, so only the page of a table tells them apart. */
+const listedKind = kind => kind.endsWith('_TABLE') ? 'table' : kindText(kind);
+
 export async function show(page) {
   const databases = await callApi('GET', '/api/ui/databases');
   const firstChoice = databases.find(name => !['default', 'information_schema', 'sys'].includes(name)) ?? databases[0];
@@ -26,7 +29,7 @@ export async function show(page) {
       return;
     }
     page.setParameters(filters);
-    const rows = list.tables.map(({name, kind}) => [link(name, 'table', filters.database, name), kindText(kind)]);
+    const rows = list.tables.map(({name, kind}) => [link(name, 'table', filters.database, name), listedKind(kind)]);
     const emptyText = filters.text ? 'No table that you may see has this text in its name.' : 'This database has no table that you may see.';
     const summary = list.count > rows.length
       ? `The first ${count(rows.length)} of ${count(list.count)} tables. Search to find the others.`

@@ -17,12 +17,14 @@ import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableCapability;
+import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
@@ -99,7 +101,7 @@ public final class VisibleTables {
       return new VisibleTable(
           name.database(),
           name.table(),
-          table.kind().name(),
+          kindOf(table),
           columns(context, table, Map.of()),
           Optional.empty(),
           Optional.empty(),
@@ -108,6 +110,15 @@ public final class VisibleTables {
     }
     context.require(AccessAction.SELECT, name); // writes the audit record
     return describeWithDetails(context, table);
+  }
+
+  /** The metastore stores the table of a plain CREATE TABLE as an external one. */
+  private static String kindOf(TableSnapshot table) {
+    boolean isManaged =
+        table.kind() == TableKind.EXTERNAL_TABLE
+            && CatalogEditor.isTranslatedToExternal(table)
+            && CatalogEditor.isManagedOrPurged(table);
+    return (isManaged ? TableKind.MANAGED_TABLE : table.kind()).name();
   }
 
   private VisibleTable describeWithDetails(StatementContext context, TableSnapshot table) {
@@ -139,7 +150,7 @@ public final class VisibleTables {
     return new VisibleTable(
         table.name().database(),
         table.name().table(),
-        table.kind().name(),
+        kindOf(table),
         columns(context, table, columnStatistics(context, table, partitions, notes)),
         Optional.of(visibleDefinition(context, table, notes)),
         maySeeSize ? Optional.of(sizeOf(table, parameters)) : Optional.empty(),
