@@ -64,12 +64,14 @@ import io.nyala.server.system.SystemCatalog;
 import io.nyala.server.takeover.InMemoryRecords;
 import io.nyala.server.testing.LocalScheduleEntries;
 import io.nyala.server.thrift.TestEndpoint;
+import io.nyala.server.usage.TenantStorage;
 import io.nyala.server.web.QueryProfileRoutes;
 import io.nyala.server.web.TestWebServer;
 import io.nyala.server.web.WebRoutes;
 import io.nyala.server.web.route.AuditRoutes;
 import io.nyala.server.web.route.CostRoutes;
 import io.nyala.server.web.route.JobRoutes;
+import io.nyala.server.web.route.OwnerRoutes;
 import io.nyala.server.web.route.PoolRoutes;
 import io.nyala.server.web.route.QueryListRoutes;
 import io.nyala.server.web.route.TableRoutes;
@@ -118,6 +120,7 @@ final class TenantCluster implements AutoCloseable {
   final OperationService operations;
   final TenantAdministration tenants;
   final TestWebServer web;
+  final TenantStorage usage;
   private final Path directory;
   private final QueryDriver driver;
   private final QueryHistory history;
@@ -142,9 +145,9 @@ final class TenantCluster implements AutoCloseable {
     }
   }
 
-  TenantCluster(Path directory) throws Exception {
+  TenantCluster(Path directory, String... storedPolicies) throws Exception {
     this.directory = directory;
-    policies = new PolicyServices(directory, List.of());
+    policies = new PolicyServices(directory, List.of(storedPolicies));
     server = LocalServer.withSettings(directory.resolve("server"), Map.of());
     PolicyEnforcement enforcement = policies.enforcement();
     CoordinatorStorage storage = server.storage();
@@ -202,6 +205,14 @@ final class TenantCluster implements AutoCloseable {
             ScheduleConfig.from(new SiteConfiguration(Map.of())),
             CLOCK);
     tenants = openAdministration();
+    usage =
+        new TenantStorage(
+            server.tenants(),
+            storage.catalog(),
+            storage.files(),
+            new InMemoryRecords().connect(),
+            access::isAdministrator,
+            CLOCK);
     web =
         new TestWebServer(
             access,
@@ -265,11 +276,19 @@ final class TenantCluster implements AutoCloseable {
     new QueryProfileRoutes(history, CLOCK).addTo(routes);
     new CostRoutes(ledger, access).addTo(routes);
     new AuditRoutes(access, statements, CLOCK).addTo(routes);
-    new TableRoutes(
-            driver, new VisibleTables(server.storage().catalog()), statements, history, CLOCK)
+    TableRoutes tables =
+        new TableRoutes(
+            driver, new VisibleTables(server.storage().catalog()), statements, history, CLOCK);
+    tables.addTo(routes);
+    new OwnerRoutes(
+            tables,
+            policies.enforcement().privilegeStore().inspection(),
+            access,
+            server.storage().catalog().metastore(),
+            usage.contents())
         .addTo(routes);
     new TenantDeclarationRoutes(tenants).addTo(routes);
-    new TenantPageRoutes(new FixedUsage(), access, CLOCK).addTo(routes);
+    new TenantPageRoutes(usage, access, CLOCK).addTo(routes);
     VisibleSchedules visible =
         new VisibleSchedules(
             schedules, access, user -> user, (user, id) -> history.viewFor(user).find(id));
@@ -407,6 +426,7 @@ final class TenantCluster implements AutoCloseable {
   @Override
   public void close() throws IOException {
     web.close();
+    usage.close();
     operations.close();
     runner.close();
     historyThreads.close();

@@ -494,7 +494,7 @@ public final class Coordinator implements AutoCloseable {
                 CompactionFileJobs.DEFAULT_PATIENCE));
     SystemCatalog.addTo(storage.catalog(), policies, sessions, audit);
     WebServices web = new WebServices(configuration, identities, policies, monitoringAccess);
-    web.addMainPages(cluster, storage, statements, operations, history);
+    web.addMainPages(cluster, storage, tenantStorage.contents(), statements, operations, history);
     web.addTenantAndJobPages(tenantStorage, scheduling, statements, operations, history);
     runPeriodically("nyala-sql-page", 2_000, 2_000, web.addSqlPage(sessions, operations, metadata));
     web.addConnectPage(ports.addresses(login, httpLogin, cluster.coordinatorNames()));

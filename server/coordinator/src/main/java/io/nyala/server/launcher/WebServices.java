@@ -17,6 +17,7 @@ import io.nyala.server.metadata.MetadataService;
 import io.nyala.server.operation.OperationService;
 import io.nyala.server.query.QueryDriver;
 import io.nyala.server.session.SessionRegistry;
+import io.nyala.server.usage.StorageContents;
 import io.nyala.server.web.BrowserLogins;
 import io.nyala.server.web.BrowserLogins.LoginServices;
 import io.nyala.server.web.WebHandler;
@@ -27,6 +28,7 @@ import io.nyala.server.web.connect.DriverJar;
 import io.nyala.server.web.route.AuditRoutes;
 import io.nyala.server.web.route.ClusterRoutes;
 import io.nyala.server.web.route.JobRoutes;
+import io.nyala.server.web.route.OwnerRoutes;
 import io.nyala.server.web.route.QueryListRoutes;
 import io.nyala.server.web.route.TableRoutes;
 import io.nyala.server.web.route.TenantPageRoutes;
@@ -71,6 +73,7 @@ final class WebServices {
   void addMainPages(
       ClusterServices cluster,
       CoordinatorStorage storage,
+      StorageContents contents,
       QueryDriver driver,
       OperationService operations,
       QueryHistory history) {
@@ -82,7 +85,15 @@ final class WebServices {
     new QueryListRoutes(history, statements, clock).addTo(routes);
     policies.serveNameSearches(
         new VisibleNames(driver, new VisibleTables(storage.catalog()), clock)::list);
-    new TableRoutes(driver, new VisibleTables(storage.catalog()), statements, history, clock)
+    TableRoutes tables =
+        new TableRoutes(driver, new VisibleTables(storage.catalog()), statements, history, clock);
+    tables.addTo(routes);
+    new OwnerRoutes(
+            tables,
+            policies.privilegeStore().inspection(),
+            access,
+            storage.catalog().metastore(),
+            contents)
         .addTo(routes);
   }
 

@@ -2,7 +2,18 @@
 // The page "Audit": the newest accesses to a tenant's databases, and changes of its policies.
 
 import {callApi, queryString} from './api.js';
-import {badge, element, labelled, quiet, replaceContent, select, table, withErrorMessage} from './dom.js';
+import {
+  badge,
+  element,
+  input,
+  labelled,
+  quiet,
+  replaceContent,
+  select,
+  showMessage,
+  table,
+  withErrorMessage,
+} from './dom.js';
 import {time} from './format.js';
 
 /**
@@ -47,13 +58,29 @@ function row(record) {
   ];
 }
 
+/** @param {Record<string, string>} search */
+async function exportCsv(search) {
+  const {csv, count, hasMore} = await callApi('POST', `/api/ui/audit/export${queryString(search)}`);
+  // The byte order mark tells spreadsheets that the file is in UTF-8.
+  const href = URL.createObjectURL(new Blob(['\uFEFF', csv], {type: 'text/csv'}));
+  element('a', {href, download: 'audit.csv'}).click();
+  URL.revokeObjectURL(href);
+  showMessage(
+    hasMore
+      ? `Exported only the newest ${count} records. Narrow the search, or query sys.audit.`
+      : `Exported ${count} records.`,
+    hasMore,
+  );
+}
+
 /** @param {import('./page.js').Page} page */
 export async function show(page) {
   const tenant = page.parameters.get('tenant') ?? '';
   const period = select('days', PERIODS, page.parameters.get('days') ?? '1');
   const result = select('denied', RESULTS, page.parameters.get('denied') ?? '');
+  const text = input('text', page.parameters.get('text') ?? '', {type: 'search'});
   const content = element('div');
-  const parameters = () => ({tenant, days: period.value, denied: result.value});
+  const parameters = () => ({tenant, days: period.value, denied: result.value, text: text.value});
 
   async function load() {
     const query = queryString(parameters());
@@ -62,7 +89,7 @@ export async function show(page) {
     if (query === queryString(parameters())) {
       replaceContent(
         content,
-        table(HEAD, records.map(row), 'There are no records in this period.'),
+        table(HEAD, records.map(row), 'No records of this period match.'),
         hasMore && quiet(`These are the newest ${records.length} records. The table sys.audit has all of them.`),
       );
     }
@@ -72,11 +99,25 @@ export async function show(page) {
     page.setParameters(parameters());
     return load();
   });
+  period.addEventListener('change', reload);
+  result.addEventListener('change', reload);
   page.setTitle(`Audit of ${tenant}`);
   await load();
   return [
     element('h1', {}, `Audit of ${tenant}`),
-    element('form', {class: 'bar', onchange: reload}, labelled('Period', period), labelled('Result', result)),
+    element(
+      'form',
+      {class: 'bar', role: 'search', onsubmit: reload},
+      labelled('Period', period),
+      labelled('Result', result),
+      labelled('User, object or statement contains', text, 'wide'),
+      element('button', {class: 'main'}, 'Search'),
+      element(
+        'button',
+        {id: 'export', type: 'button', onclick: withErrorMessage(() => exportCsv(parameters()))},
+        'Export CSV',
+      ),
+    ),
     content,
   ];
 }

@@ -4,16 +4,36 @@
 import {element, quiet, replaceContent, section} from './dom.js';
 
 /**
+ * Returns an empty node, and a function that fills it. The node shows the result or error of the latest call.
+ * @param {() => Promise<any>} load returns the children of the node
+ */
+export function reloadable(load) {
+  const content = element('div');
+  let calls = 0;
+  /** @param {Event} [event] */
+  function reload(event) {
+    event?.preventDefault();
+    const call = ++calls;
+    content.setAttribute('aria-busy', 'true');
+    content.replaceChildren(quiet('Loading…'));
+    load()
+      .catch(error => element('p', {class: 'notice bad'}, error.message))
+      .then(children => {
+        if (call === calls) {
+          replaceContent(content, children);
+          content.removeAttribute('aria-busy');
+        }
+      });
+  }
+  return {content, reload};
+}
+
+/**
  * @param {string} title
  * @param {() => Promise<any>} load returns the children of the section
  */
 export function deferredSection(title, load) {
-  const content = element('div', {'aria-busy': 'true'}, quiet('Loading…'));
-  load()
-    .catch(error => element('p', {class: 'notice bad'}, error.message))
-    .then(children => {
-      replaceContent(content, children);
-      content.removeAttribute('aria-busy');
-    });
+  const {content, reload} = reloadable(load);
+  reload();
   return section(title, content);
 }

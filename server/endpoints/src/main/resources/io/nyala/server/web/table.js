@@ -1,5 +1,6 @@
 // The page of one table: columns, statistics, partitions, the health of its files, and its users.
 
+import {tableAccess} from './access.js';
 import {callApi, queryString} from './api.js';
 import {badge, element, facts, numeric, quiet, section, table} from './dom.js';
 import {bytes, count, time} from './format.js';
@@ -84,13 +85,18 @@ function userSection(parameters, qualifiedName) {
   callApi('GET', `/api/ui/table/users${parameters}`)
       .then(usage => userList(usage, qualifiedName), errorNotice)
       .then(children => content.replaceChildren(element('div', {}, children)));
-  return section('Who uses it', content);
+  return section('Recent queries', content);
 }
 
 function propertySection(properties) {
   const rows = Object.entries(properties).map(([key, value]) => [element('code', {}, key), element('code', {}, value)]);
   return rows.length > 0 && element('section', {},
       element('details', {}, element('summary', {}, `Properties (${rows.length})`), table(['Name', 'Value'], rows)));
+}
+
+function typeText({kind, definition}) {
+  const isPurged = kind === 'EXTERNAL_TABLE' && definition?.properties['external.table.purge']?.toLowerCase() === 'true';
+  return `${kindText(kind)}${isPurged ? '; DROP deletes its files' : ''}`;
 }
 
 export async function show(page) {
@@ -101,7 +107,7 @@ export async function show(page) {
   return [
     element('h1', {}, element('a', {href: `#tables${queryString({database})}`}, database), `.${name}`),
     facts([
-      ['Type', kindText(description.kind)],
+      ['Type', typeText(description)],
       ['Format', definition?.format],
       ['Owner', definition?.owner],
       ['Rows', count(size?.rows)],
@@ -115,6 +121,7 @@ export async function show(page) {
     definition?.query && section('Query', element('pre', {class: 'sql'}, definition.query)),
     columnSection(description.columns),
     sampleSection(description, page.signal),
+    tableAccess({database, table: name}),
     element('div', {class: 'columns'}, size && healthSection(parameters), userSection(parameters, `${database}.${name}`)),
     partitions && partitionSection(partitions),
     definition && propertySection(definition.properties),

@@ -1,12 +1,15 @@
 // @ts-check
-// The page of one tenant: its storage and pool beside their limits, its CPU time, members and recent audit records.
+// The page of one tenant: its storage, who has access and who used it, its CPU time, members, pool and audit.
 
+import {tenantAccess} from './access.js';
 import {callApi, queryString} from './api.js';
+import {usersSection} from './audit-users.js';
 import {chart} from './chart.js';
 import {deferredSection} from './deferred-section.js';
 import {badge, element, facts, labelled, link, quiet, replaceContent, select, table} from './dom.js';
 import {bytes, count, duration, time} from './format.js';
 import {poolTable} from './pools.js';
+import {contentsSection} from './storage-contents.js';
 import {databaseLinks, roleText, usageMeter} from './tenants.js';
 
 /** @typedef {import('./tenants.js').Tenant} Tenant */
@@ -91,7 +94,9 @@ async function members(name) {
   ]);
   return [
     table(['Role', 'Users', 'Groups'], rows),
-    quiet('These are the members in the declaration. SHOW PRINCIPALS also lists those that GRANT has added.'),
+    quiet(
+      'These are the members in the declaration. A platform administrator can change them, or grant the roles to others.',
+    ),
   ];
 }
 
@@ -141,7 +146,10 @@ function administratorSections(page, name, storage) {
     replaceContent(content, charts(name, storage, days()));
   });
   return [
-    element('form', {class: 'bar'}, labelled('Period', period)),
+    contentsSection(name, storage.current),
+    tenantAccess(name),
+    usersSection({tenant: name}),
+    element('section', {}, element('form', {class: 'bar'}, labelled('Period of the charts', period))),
     content,
     deferredSection('Pool', () => poolUse(name)),
     deferredSection('Recent audit records', () => recentAudit(name)),
@@ -179,7 +187,7 @@ export async function show(page) {
       ? administratorSections(page, name, storage)
       : [
           deferredSection('Pool', () => poolUse(name)),
-          quiet('Only the administrators of a tenant see its sizes, members and audit.'),
+          quiet('Only the administrators of a tenant see its sizes, grants, members and audit.'),
         ],
   ];
 }

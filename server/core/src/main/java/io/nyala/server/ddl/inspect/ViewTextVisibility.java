@@ -12,6 +12,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.TableObject;
+import java.util.Optional;
 
 /**
  * Decides who may read the SQL text of a view. The text contains the names of tables and columns.
@@ -22,18 +23,20 @@ public final class ViewTextVisibility {
 
   /** Returns whether the user may see every table and column that the text of a view refers to. */
   public static boolean isVisible(StatementContext context, TableSnapshot view) {
+    return namesIn(view).filter(names -> isVisible(context, names)).isPresent();
+  }
+
+  /** Returns what the text of a view refers to; empty if the text cannot be parsed. */
+  static Optional<NamesInText> namesIn(TableSnapshot view) {
     try {
       return DeepStackExecutor.call(
-              "view-text",
-              () -> ViewDefinitions.names(new StatementParser(GrammarLimits.DEFAULT), view))
-          .filter(names -> isVisible(context, names))
-          .isPresent();
+          "view-text",
+          () -> ViewDefinitions.names(new StatementParser(GrammarLimits.DEFAULT), view));
     } catch (NyalaException e) {
       if (e.code() != ErrorCode.PARSE_ERROR && e.code() != ErrorCode.NOT_SUPPORTED) {
         throw e;
       }
-      // If the view's text cannot be parsed, its references cannot be checked.
-      return false;
+      return Optional.empty();
     }
   }
 

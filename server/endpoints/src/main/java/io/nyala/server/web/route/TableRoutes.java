@@ -38,6 +38,9 @@ public record TableRoutes(
     WebStatements statements,
     QueryHistory history,
     Clock clock) {
+  /** Begins the query id under which the audit records a look at metadata. */
+  static final String INSPECTION_PREFIX = "web-";
+
   private static final int MAX_LISTED_TABLES = 500;
   private static final int MAX_NAME_LENGTH = 256;
   private static final Duration USAGE_PERIOD = Duration.ofDays(7);
@@ -87,10 +90,10 @@ public record TableRoutes(
    *
    * @param auditText the SQL text under which the audit log records this request
    */
-  private <T> T inspect(
-      WebRequest request, String auditText, Function<StatementContext, T> reader) {
+  <T> T inspect(WebRequest request, String auditText, Function<StatementContext, T> reader) {
     Session session = Session.withoutClient(request.identity(), "default", clock);
-    return driver.runWithStatementContext(session, "web-" + session.sessionId(), auditText, reader);
+    return driver.runWithStatementContext(
+        session, INSPECTION_PREFIX + session.sessionId(), auditText, reader);
   }
 
   private static String requireNameParameter(WebRequest request, String parameter) {
@@ -105,7 +108,7 @@ public record TableRoutes(
                     "The name of the " + parameter + " is missing or invalid."));
   }
 
-  private static TableName tableName(WebRequest request) {
+  static TableName tableName(WebRequest request) {
     return new TableName(
         requireNameParameter(request, "database"), requireNameParameter(request, "table"));
   }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,24 @@ public record WebStatements(OperationService operations, SqlCompiler compiler, C
    * @throws io.nyala.spi.error.NyalaException the error of the statement
    */
   List<Map<String, @Nullable Object>> run(UserIdentity user, String sql) {
+    return execute(user, sql, WebStatements::nextRows);
+  }
+
+  /** Like {@link #run}, but returns all rows. The query must limit their number. */
+  List<Map<String, @Nullable Object>> runWhole(UserIdentity user, String sql) {
+    return execute(
+        user,
+        sql,
+        operation -> {
+          List<Map<String, @Nullable Object>> rows = new ArrayList<>();
+          do {
+            rows.addAll(nextRows(operation));
+          } while (!operation.isFullyFetched());
+          return rows;
+        });
+  }
+
+  private <T> List<T> execute(UserIdentity user, String sql, Function<Operation, List<T>> reader) {
     Operation operation =
         operations.execute(
             Session.withoutClient(user, "default", clock),
@@ -42,15 +61,14 @@ public record WebStatements(OperationService operations, SqlCompiler compiler, C
             (session, queryId, substitutedText, listener) ->
                 compiler.compile(session, queryId, sql, listener));
     try {
-      return operation.hasResultSet()
-          ? rowsOf(operation.fetch(false, MAX_ROWS, MAX_RESULT_BYTES))
-          : List.of();
+      return operation.hasResultSet() ? reader.apply(operation) : List.of();
     } finally {
       operations.close(operation);
     }
   }
 
-  private static List<Map<String, @Nullable Object>> rowsOf(ResultPage page) {
+  private static List<Map<String, @Nullable Object>> nextRows(Operation operation) {
+    ResultPage page = operation.fetch(false, MAX_ROWS, MAX_RESULT_BYTES);
     List<ResultColumn> columns = page.schema().columns();
     List<Map<String, @Nullable Object>> rows = new ArrayList<>();
     for (ResultPage.Slice slice : page.slices()) {

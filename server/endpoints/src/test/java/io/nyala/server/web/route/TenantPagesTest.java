@@ -219,6 +219,11 @@ final class TenantPagesTest {
         "/api/v1/tenants/sales",
         request -> Map.of("readers", Map.of("groups", List.of("analysts"))));
     routes.addGet("/api/ui/costs", request -> Map.of("days", List.of(day)));
+    routes.addPost("/api/ui/audit/users", request -> Map.of("records", List.of()));
+    routes.addPost(
+        "/api/ui/tenant/access", request -> Map.of("rules", List.of(), "notes", List.of()));
+    routes.addPost(
+        "/api/ui/tenant/contents", request -> Map.of("parts", List.of(), "isComplete", false));
     routes.addPost("/api/ui/audit", request -> Map.of("records", List.of(denial)));
   }
 
@@ -308,6 +313,7 @@ final class TenantPagesTest {
           .contains(
               "470 GB of 500 GB",
               "nearly full",
+              "Measure more",
               "limit 10,000",
               "analysts",
               "3 of 4",
