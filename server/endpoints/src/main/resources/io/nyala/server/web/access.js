@@ -53,7 +53,7 @@ function objectOf({database, tables}, shown) {
   }
   return /^\w+$/.test(tables)
     ? tableLink({database, table: tables})
-    : `${database}: ${tables === '*' ? 'all tables' : tables}`;
+    : `${database}: ${['*', '?*'].includes(tables) ? 'all tables' : tables}`;
 }
 
 function effectOf(/** @type {Rule} */ {effect, detail, hasGrantOption}) {
@@ -144,7 +144,7 @@ export function tenantAccess(/** @type {string} */ tenant) {
   reload();
   return section(
     'Who has access',
-    fieldForm('Member or table', text, 'Search', reload),
+    fieldForm('“Who” or “On” contains', text, 'Search', reload),
     content,
     quiet('The page of a table adds its views and the tags in its properties, and checks single users.'),
   );

@@ -75,7 +75,7 @@ function userList(usage, qualifiedName) {
   return [
     usage.warning && element('p', {class: 'notice warn'}, usage.warning),
     quiet(`${period}${usage.showsAllUsers ? '' : usage.showsOtherUsers ? '; only the queries of you and your tenants' : '; only your own queries'}. Statements that failed or were denied do not count.`),
-    table(['User', numeric('Reads'), numeric('Writes'), numeric('Last use')], rows, 'No query has used this table.'),
+    table(['User', numeric('Reads'), numeric('Writes'), numeric('Last use')], rows, 'None of these queries has used this table.'),
   ];
 }
 
