@@ -1,5 +1,6 @@
 package io.nyala.security.ranger.policy;
 
+import io.nyala.spi.security.Sha256;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -17,8 +18,9 @@ import org.apache.ranger.plugin.model.RangerPolicy.RangerRowFilterPolicyItem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which delegated administrator wrote a row filter or mask policy. Only the policy admin
- * sets this option. A policy without it belongs to the administrators of the platform or of a zone.
+ * Records which delegated administrator wrote a row filter or mask policy. The policy admin sets
+ * this option, or for a Ranger Admin the coordinator. A policy without it belongs to the
+ * administrators of the platform or of a zone.
  */
 public final class DelegatedAuthors {
   private static final String OPTION = "nyala.author";
@@ -32,6 +34,9 @@ public final class DelegatedAuthors {
    * Holds the {@link InheritedRules} of a policy that an administrator of policies has taken over.
    */
   private static final String INHERITED_OPTION = "nyala.inherited";
+
+  /** Holds the digest of the rules to which the author applies; see {@link #bindAuthorToRules}. */
+  private static final String DIGEST_OPTION = "nyala.author.rules";
 
   /** The row filter, mask or exemption of one user, group or role. */
   record Rule(String kind, String name, String text) {
@@ -52,7 +57,7 @@ public final class DelegatedAuthors {
     }
 
     private static String textOf(@Nullable String text) {
-      return text == null ? "" : text.strip();
+      return Objects.toString(PolicyMacros.restoreMacros(text), "").strip();
     }
   }
 
@@ -67,13 +72,44 @@ public final class DelegatedAuthors {
   private DelegatedAuthors() {}
 
   public static Optional<String> authorOf(RangerPolicy policy) {
-    return optionOf(policy, OPTION);
+    return boundOptionOf(policy, OPTION);
+  }
+
+  private static Optional<String> boundOptionOf(RangerPolicy policy, String key) {
+    return optionOf(policy, key)
+        .filter(
+            user ->
+                optionOf(policy, DIGEST_OPTION)
+                    .map(digest -> digest.equals(digestOf(policy)))
+                    .orElse(true));
+  }
+
+  /**
+   * Lets the author count only while the rules stay as they are. A Ranger Admin keeps the options
+   * when somebody edits a policy there, and an administrator's new rule must not count as
+   * delegated.
+   */
+  public static void bindAuthorToRules(RangerPolicy policy) {
+    if (optionOf(policy, OPTION).isPresent() || optionOf(policy, EDITOR_OPTION).isPresent()) {
+      Map<String, Object> options = new HashMap<>(policy.getOptions());
+      options.put(DIGEST_OPTION, digestOf(policy));
+      policy.setOptions(options);
+    }
+  }
+
+  private static String digestOf(RangerPolicy policy) {
+    return Sha256.hex(
+        PolicyJson.write(
+            rulesOf(policy).stream()
+                .map(rule -> rule.kind() + "\n" + rule.name() + "\n" + rule.text())
+                .sorted()
+                .toList()));
   }
 
   /** Returns the user whose rights the subqueries of a policy have. */
   public static Optional<String> editorOf(RangerPolicy policy) {
     return authorOf(policy)
-        .or(() -> optionOf(policy, EDITOR_OPTION))
+        .or(() -> boundOptionOf(policy, EDITOR_OPTION))
         .or(() -> Optional.ofNullable(policy.getUpdatedBy()));
   }
 
@@ -153,6 +189,7 @@ public final class DelegatedAuthors {
     Map<String, Object> options =
         new HashMap<>(Objects.requireNonNullElse(policy.getOptions(), Map.of()));
     options.remove(OPTION);
+    options.remove(DIGEST_OPTION);
     options.remove(EDITOR_OPTION);
     options.remove(INHERITED_OPTION);
     if (Objects.requireNonNullElse(policy.getPolicyType(), 0) != RangerPolicy.POLICY_TYPE_ACCESS) {

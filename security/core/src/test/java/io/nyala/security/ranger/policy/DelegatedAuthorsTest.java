@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
 import org.apache.ranger.plugin.model.RangerPolicy;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -56,5 +57,21 @@ final class DelegatedAuthorsTest {
             RangerPolicy.class);
     assertThat(DelegatedAuthors.authorOfDelegatedRules(policy)).hasValue("");
     assertThat(DelegatedRules.withoutDelegatedRules(policy).getRowFilterPolicyItems()).isEmpty();
+  }
+
+  @Test
+  void anInheritedRuleWithAMacroStaysDelegatedInTheEngine() {
+    RangerPolicy old =
+        PolicyJson.read(
+            STORED
+                .formatted("\"options\":{\"nyala.author\":\"eve\"},")
+                .replace("id in", "'${{USER._name}}' in"),
+            RangerPolicy.class);
+    RangerPolicy takenOver = PolicyJson.copy(old, RangerPolicy.class);
+    DelegatedAuthors.setAuthor(takenOver, Optional.empty());
+    DelegatedAuthors.inheritRules(old, takenOver);
+    var filter = takenOver.getRowFilterPolicyItems().get(0).getRowFilterInfo();
+    filter.setFilterExpr(PolicyMacros.hideMacrosFromRanger(filter.getFilterExpr()));
+    assertThat(DelegatedRules.withoutDelegatedRules(takenOver).getRowFilterPolicyItems()).isEmpty();
   }
 }
