@@ -2,6 +2,7 @@ package io.nyala.security.admin.rights;
 
 import io.nyala.security.admin.store.PolicyStore;
 import io.nyala.security.admin.store.ServiceZones;
+import io.nyala.security.ranger.policy.DelegatedAdministration;
 import io.nyala.security.ranger.policy.DelegatedAuthors;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.TagMatch;
@@ -80,7 +81,7 @@ public final class CallerScope {
   public boolean hasAnyPermission(String service) {
     return isAdministrator
         || zonePermissions.administersOrAuditsAnyZone(service)
-        || DelegatedAdministration.of(store, service, policy -> true)
+        || PolicyGrants.delegationOf(store, service, policy -> true)
             .mayGrantAnything(user, userGroups);
   }
 
@@ -135,8 +136,13 @@ public final class CallerScope {
             .orElse("");
     return (zonePermissions.mayReadZone(zone) && !SystemDatabase.isSystemDatabase(path.get(1)))
         ? Long.MIN_VALUE
-        : delegationIn(service, zone)
-            .grantOptionSince(names, user, userGroups, id -> store.revisions("policy", id));
+        : delegationIn(service, zone).grantOptionSince(names, user, userGroups, this::versionsOf);
+  }
+
+  private List<DelegatedAdministration.SavedPolicy> versionsOf(long policyId) {
+    return store.revisions("policy", policyId).stream()
+        .map(each -> new DelegatedAdministration.SavedPolicy(each.timeMillis(), each.json()))
+        .toList();
   }
 
   /**
@@ -255,7 +261,7 @@ public final class CallerScope {
   private DelegatedAdministration delegationIn(String service, String zone) {
     return delegationsByZone.computeIfAbsent(
         List.of(service, zone),
-        key -> DelegatedAdministration.of(store, service, each -> zone.equals(zoneOf(each))));
+        key -> PolicyGrants.delegationOf(store, service, each -> zone.equals(zoneOf(each))));
   }
 
   /** Returns whether the user may edit the policy as a delegated administrator. */

@@ -2,23 +2,25 @@ package io.nyala.security.admin.rights;
 
 import io.nyala.security.admin.store.PolicyAdminException;
 import io.nyala.security.admin.store.PolicyStore;
+import io.nyala.security.ranger.policy.DelegatedAdministration;
+import io.nyala.security.ranger.policy.GrantItems;
 import io.nyala.security.ranger.policy.PolicyJson;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.ranger.plugin.model.RangerPolicy;
-import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
-import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItemAccess;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 import org.apache.ranger.plugin.model.RangerPolicyResourceSignature;
+import org.apache.ranger.plugin.model.RangerService;
+import org.apache.ranger.plugin.model.RangerServiceTags;
 import org.apache.ranger.plugin.util.GrantRevokeRequest;
+import org.apache.ranger.plugin.util.ServiceDefUtil;
+import org.apache.ranger.plugin.util.ServiceTags;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,28 +59,6 @@ public final class PolicyGrants {
   }
 
   /**
-   * Reads and writes the names of one kind of grantee (users, groups or roles) in requests and
-   * policy items. Ranger calls a grantee a principal.
-   */
-  private record PrincipalKind(
-      Function<GrantRevokeRequest, @Nullable Set<String>> requestGetter,
-      Function<RangerPolicyItem, List<String>> itemGetter,
-      BiConsumer<RangerPolicyItem, List<String>> itemSetter) {}
-
-  private static final List<PrincipalKind> PRINCIPAL_KINDS =
-      List.of(
-          new PrincipalKind(
-              GrantRevokeRequest::getUsers, RangerPolicyItem::getUsers, RangerPolicyItem::setUsers),
-          new PrincipalKind(
-              GrantRevokeRequest::getGroups,
-              RangerPolicyItem::getGroups,
-              RangerPolicyItem::setGroups),
-          new PrincipalKind(
-              GrantRevokeRequest::getRoles,
-              RangerPolicyItem::getRoles,
-              RangerPolicyItem::setRoles));
-
-  /**
    * Checks that a request is complete.
    *
    * @throws PolicyAdminException 400 if the request has no resource, no grantee or no access type
@@ -89,17 +69,11 @@ public final class PolicyGrants {
         || request.getResource().isEmpty()
         || request.getAccessTypes() == null
         || request.getAccessTypes().isEmpty()
-        || PRINCIPAL_KINDS.stream()
-            .allMatch(kind -> requestedPrincipals(kind, request).isEmpty())) {
+        || !GrantItems.hasGrantees(request)) {
       throw PolicyAdminException.invalidRequest(
           "The request needs a resource, at least one access type, and at least one grantee"
               + " (user, group or role)");
     }
-  }
-
-  private static Set<String> requestedPrincipals(PrincipalKind kind, GrantRevokeRequest request) {
-    Set<String> names = kind.requestGetter().apply(request);
-    return names == null ? Set.of() : names;
   }
 
   /**
@@ -115,7 +89,7 @@ public final class PolicyGrants {
             .mayWrite(newPolicy(service, request))) {
       return true;
     }
-    return DelegatedAdministration.of(
+    return delegationOf(
             store, service, policy -> zone.equals(Objects.toString(policy.getZoneName(), "")))
         .mayGrant(request.getResource(), request.getAccessTypes(), grantor, groups);
   }
@@ -131,35 +105,14 @@ public final class PolicyGrants {
   }
 
   public synchronized void grant(String service, GrantRevokeRequest request, String grantor) {
-    changePolicyWithRetries(
-        service,
-        request,
-        grantor,
-        policy -> {
-          for (PrincipalKind kind : PRINCIPAL_KINDS) {
-            requestedPrincipals(kind, request).forEach(name -> grant(policy, kind, name, request));
-          }
-        });
+    changePolicyWithRetries(service, request, grantor, /* isRevoke= */ false);
   }
 
   public synchronized void revoke(String service, GrantRevokeRequest request, String grantor) {
     if (findPolicyOfResource(service, request).isEmpty()) {
       return;
     }
-    changePolicyWithRetries(
-        service,
-        request,
-        grantor,
-        policy -> {
-          for (PrincipalKind kind : PRINCIPAL_KINDS) {
-            requestedPrincipals(kind, request)
-                .forEach(name -> revoke(policy, kind, name, request.getAccessTypes()));
-          }
-        });
-  }
-
-  private interface PolicyChange {
-    void apply(RangerPolicy policy);
+    changePolicyWithRetries(service, request, grantor, /* isRevoke= */ true);
   }
 
   /**
@@ -167,18 +120,11 @@ public final class PolicyGrants {
    * user changed the policy in the meantime.
    */
   private void changePolicyWithRetries(
-      String service, GrantRevokeRequest request, String grantor, PolicyChange change) {
+      String service, GrantRevokeRequest request, String grantor, boolean isRevoke) {
     for (int attempt = 1; ; attempt++) {
       Optional<RangerPolicy> existing = findPolicyOfResource(service, request);
       RangerPolicy policy = existing.orElseGet(() -> withUniqueName(newPolicy(service, request)));
-      // Ranger's getters may return immutable lists.
-      policy.setPolicyItems(new ArrayList<>(policy.getPolicyItems()));
-      change.apply(policy);
-      List<RangerPolicyItem> remainingItems = new ArrayList<>(policy.getPolicyItems());
-      remainingItems.removeIf(
-          item ->
-              PRINCIPAL_KINDS.stream().allMatch(kind -> kind.itemGetter().apply(item).isEmpty()));
-      policy.setPolicyItems(remainingItems);
+      GrantItems.apply(policy, request, isRevoke);
       try {
         if (existing.isEmpty()) {
           store.policies().create(policy, grantor);
@@ -273,102 +219,28 @@ public final class PolicyGrants {
   }
 
   /**
-   * Adds privileges for one principal. Privileges with the grant option and privileges without it
-   * are kept in separate items (rules) of the policy. The two kinds cannot share an item, because
-   * Ranger's grant option applies to all privileges of an item.
+   * Returns the delegations in the current policies of a service.
+   *
+   * @param isRelevant selects the policies to consider: those of one security zone, or those
+   *     outside all zones
    */
-  private static void grant(
-      RangerPolicy policy, PrincipalKind kind, String name, GrantRevokeRequest request) {
-    boolean grantOption = Boolean.TRUE.equals(request.getDelegateAdmin());
-    List<RangerPolicyItem> items = new ArrayList<>(policy.getPolicyItems());
-    RangerPolicyItem granteeItem =
-        items.stream()
-            .filter(item -> appliesOnlyTo(item, kind, name))
-            .filter(item -> grantOption == Boolean.TRUE.equals(item.getDelegateAdmin()))
-            .findFirst()
-            .orElseGet(() -> newItem(kind, name, Set.of()));
-    items.remove(granteeItem);
-    Set<String> types = accessTypesOf(granteeItem.getAccesses());
-    types.addAll(request.getAccessTypes());
-    RangerPolicyItem extendedItem = newItem(kind, name, types);
-    extendedItem.setDelegateAdmin(grantOption);
-    items.add(extendedItem);
-    policy.setPolicyItems(items);
-  }
-
-  private static boolean appliesOnlyTo(RangerPolicyItem item, PrincipalKind kind, String name) {
-    int principals = 0;
-    for (PrincipalKind each : PRINCIPAL_KINDS) {
-      principals += each.itemGetter().apply(item).size();
-    }
-    return principals == 1
-        && kind.itemGetter().apply(item).contains(name)
-        && item.getConditions().isEmpty();
-  }
-
-  private static RangerPolicyItem newItem(PrincipalKind kind, String name, Set<String> types) {
-    RangerPolicyItem item = new RangerPolicyItem();
-    List<RangerPolicyItemAccess> accesses = new ArrayList<>();
-    types.stream().sorted().forEach(type -> accesses.add(new RangerPolicyItemAccess(type, true)));
-    item.setUsers(new ArrayList<>());
-    item.setGroups(new ArrayList<>());
-    item.setRoles(new ArrayList<>());
-    item.setConditions(new ArrayList<>());
-    item.setAccesses(accesses);
-    item.setDelegateAdmin(false);
-    kind.itemSetter().accept(item, new ArrayList<>(List.of(name)));
-    return item;
-  }
-
-  /**
-   * Revokes privileges from one principal. An item (rule) of the policy can list several
-   * principals, and the other principals must keep their privileges. This method therefore removes
-   * the principal from each item. The principal's remaining privileges go into new, separate items.
-   */
-  private static void revoke(
-      RangerPolicy policy, PrincipalKind kind, String name, Set<String> types) {
-    List<RangerPolicyItem> remainingItems = new ArrayList<>();
-    for (RangerPolicyItem item : policy.getPolicyItems()) {
-      List<String> otherPrincipals = new ArrayList<>(kind.itemGetter().apply(item));
-      if (!otherPrincipals.remove(name)) {
-        continue;
-      }
-      kind.itemSetter().accept(item, otherPrincipals);
-      Set<String> accesses = withoutAccessTypes(item.getAccesses(), types);
-      if (!accesses.isEmpty()) {
-        RangerPolicyItem granteeItem = newItem(kind, name, accesses);
-        granteeItem.setConditions(new ArrayList<>(item.getConditions()));
-        granteeItem.setDelegateAdmin(item.getDelegateAdmin());
-        remainingItems.add(granteeItem);
-      }
-    }
-    remainingItems.addAll(policy.getPolicyItems());
-    policy.setPolicyItems(remainingItems);
-  }
-
-  /**
-   * Returns the granted access types ({@code accesses}) without the revoked ones ({@code types}).
-   * The access type ALL is first expanded to the access types that it implies, so that a single
-   * access type can be removed from ALL. ALL does not imply {@code tempudfadmin}.
-   */
-  private static Set<String> withoutAccessTypes(
-      List<RangerPolicyItemAccess> accesses, Set<String> types) {
-    Set<String> remainingTypes = accessTypesOf(accesses);
-    if (remainingTypes.remove("all") && !types.contains("all")) {
-      PolicyJson.hiveServiceDef().getAccessTypes().stream()
-          .filter(type -> type.getName().equals("all"))
-          .forEach(all -> remainingTypes.addAll(all.getImpliedGrants()));
-    }
-    if (types.contains("all")) {
-      remainingTypes.clear();
-    }
-    remainingTypes.removeAll(types);
-    return remainingTypes;
-  }
-
-  private static Set<String> accessTypesOf(List<RangerPolicyItemAccess> accesses) {
-    Set<String> types = new HashSet<>();
-    accesses.forEach(access -> types.add(access.getType()));
-    return types;
+  static DelegatedAdministration delegationOf(
+      PolicyStore store, String service, Predicate<RangerPolicy> isRelevant) {
+    List<RangerPolicy> tagPolicies =
+        store.services().listAll().stream()
+            .filter(each -> each.getName().equals(service))
+            .map(RangerService::getTagService)
+            .filter(name -> name != null && !name.isBlank())
+            .flatMap(name -> store.policies().listOfService(name).stream())
+            .toList();
+    tagPolicies.forEach(PolicyJson::fillAbsentLists);
+    return new DelegatedAdministration(
+        ServiceDefUtil.normalize(store.serviceDefinitions().getByName("hive")),
+        store.policies().listOfService(service).stream().filter(isRelevant).toList(),
+        tagPolicies,
+        tagPolicies.isEmpty()
+            ? new ServiceTags()
+            : RangerServiceTags.toServiceTags(store.tags().listOfService(service)),
+        store.roles().listAll());
   }
 }

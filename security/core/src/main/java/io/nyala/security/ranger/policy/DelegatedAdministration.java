@@ -1,12 +1,5 @@
-package io.nyala.security.admin.rights;
+package io.nyala.security.ranger.policy;
 
-import io.nyala.security.admin.store.PolicyStore;
-import io.nyala.security.admin.store.Revision;
-import io.nyala.security.ranger.policy.DelegatedAuthors;
-import io.nyala.security.ranger.policy.DelegatedRules;
-import io.nyala.security.ranger.policy.PolicyJson;
-import io.nyala.security.ranger.policy.SystemDatabasePolicies;
-import io.nyala.security.ranger.policy.TagMatch;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -24,14 +17,12 @@ import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 import org.apache.ranger.plugin.model.RangerRole;
-import org.apache.ranger.plugin.model.RangerService;
 import org.apache.ranger.plugin.model.RangerServiceDef;
-import org.apache.ranger.plugin.model.RangerServiceTags;
 import org.apache.ranger.plugin.policyengine.RangerAccessResourceImpl;
 import org.apache.ranger.plugin.policyengine.RangerPolicyEngine;
 import org.apache.ranger.plugin.policyresourcematcher.RangerDefaultPolicyResourceMatcher;
 import org.apache.ranger.plugin.policyresourcematcher.RangerPolicyResourceMatcher.MatchType;
-import org.apache.ranger.plugin.util.ServiceDefUtil;
+import org.apache.ranger.plugin.util.RangerAccessRequestUtil;
 import org.apache.ranger.plugin.util.ServiceTags;
 import org.jspecify.annotations.Nullable;
 
@@ -46,11 +37,11 @@ import org.jspecify.annotations.Nullable;
  * restriction can come from a policy on the resource or on one of the resource's tags. Not
  * thread-safe.
  */
-final class DelegatedAdministration {
+public final class DelegatedAdministration {
   /**
    * Placeholders that a policy can use instead of a user name. The two placeholders stand for the
-   * current user and for the owner of the resource. This server does not know who owns a resource,
-   * so either placeholder might mean any user.
+   * current user and for the owner of the resource. The policy admin does not know who owns a
+   * resource, so either placeholder might mean any user.
    */
   private static final List<String> USER_PLACEHOLDERS = List.of("{USER}", "{OWNER}");
 
@@ -64,19 +55,20 @@ final class DelegatedAdministration {
   private final List<RangerPolicy> tagPolicies;
   private final ServiceTags tags;
   private final List<RangerRole> roles;
+  private final Set<String> aliases = new HashSet<>();
   private final Map<String, Grantor> grantors = new HashMap<>();
   private final Map<List<Object>, Long> delegationStarts = new HashMap<>();
   private final Map<String, List<RangerPolicy>> delegatingPolicies = new HashMap<>();
   private final IdentityHashMap<RangerPolicy, List<RangerDefaultPolicyResourceMatcher>>
       matchersByPolicy = new IdentityHashMap<>();
 
-  private DelegatedAdministration(
+  public DelegatedAdministration(
       RangerServiceDef serviceDef,
       List<RangerPolicy> policies,
       List<RangerPolicy> tagPolicies,
       ServiceTags tags,
       List<RangerRole> roles) {
-    this.serviceDef = ServiceDefUtil.normalize(serviceDef);
+    this.serviceDef = serviceDef;
     this.policies = policies;
     policies.forEach(PolicyJson::fillAbsentLists);
     this.tagPolicies = tagPolicies;
@@ -85,35 +77,33 @@ final class DelegatedAdministration {
   }
 
   /**
-   * Creates an instance from the current policies of a service.
+   * Creates an instance from a coordinator's download.
    *
-   * @param isRelevant selects the policies to consider: those of one security zone, or those
-   *     outside all zones
+   * @param policies those of one security zone, or those outside all zones
+   * @param aliases the placeholders, such as <code>{OWNER}</code>, that give the user a grant
+   *     option
    */
-  static DelegatedAdministration of(
-      PolicyStore store, String service, Predicate<RangerPolicy> isRelevant) {
-    List<RangerPolicy> tagPolicies =
-        store.services().listAll().stream()
-            .filter(each -> each.getName().equals(service))
-            .map(RangerService::getTagService)
-            .filter(name -> name != null && !name.isBlank())
-            .flatMap(name -> store.policies().listOfService(name).stream())
-            .toList();
-    tagPolicies.forEach(PolicyJson::fillAbsentLists);
-    return new DelegatedAdministration(
-        store.serviceDefinitions().getByName("hive"),
-        store.policies().listOfService(service).stream().filter(isRelevant).toList(),
-        tagPolicies,
-        tagPolicies.isEmpty()
-            ? new ServiceTags()
-            : RangerServiceTags.toServiceTags(store.tags().listOfService(service)),
-        store.roles().listAll());
+  public DelegatedAdministration(
+      PolicySet download, List<RangerPolicy> policies, Set<String> aliases) {
+    this(
+        download.policies().getServiceDef(),
+        policies,
+        download.policies().getTagPolicies() == null
+            ? List.of()
+            : download.policies().getTagPolicies().getPolicies(),
+        Objects.requireNonNullElseGet(download.tags(), ServiceTags::new),
+        List.copyOf(TagMatch.orEmpty(download.roles().getRangerRoles())));
+    this.aliases.addAll(aliases);
   }
 
+  /** A version of a policy, with the time at which it was saved. */
+  public record SavedPolicy(long timeMillis, String json) {}
+
   /** The user who wants to grant privileges, with that user's groups and roles. */
-  private record Grantor(String user, Set<String> groups, Set<String> roles) {
+  private record Grantor(String user, Set<String> groups, Set<String> roles, Set<String> aliases) {
     boolean isCoveredBy(RangerPolicyItem item) {
       return item.getUsers().contains(user)
+          || item.getUsers().stream().anyMatch(aliases::contains)
           || item.getGroups().contains(RangerPolicyEngine.GROUP_PUBLIC)
           || item.getGroups().stream().anyMatch(groups::contains)
           || item.getRoles().stream().anyMatch(roles::contains);
@@ -144,7 +134,7 @@ final class DelegatedAdministration {
   }
 
   /** Returns whether any policy makes the user a delegated administrator. */
-  boolean mayGrantAnything(String user, Set<String> groups) {
+  public boolean mayGrantAnything(String user, Set<String> groups) {
     return !delegatingPoliciesOf(grantorOf(user, groups)).isEmpty();
   }
 
@@ -157,7 +147,7 @@ final class DelegatedAdministration {
    *     objects on that level
    * @param groups groups of the user
    */
-  boolean mayGrant(
+  public boolean mayGrant(
       Map<String, String> resource, Set<String> accesses, String user, Set<String> groups) {
     if (!hasGrantOption(resource, accesses, user, groups)) {
       return false;
@@ -170,13 +160,13 @@ final class DelegatedAdministration {
                 policy ->
                     restrictsUser(policy, grantor, accesses)
                         || restrictsUser(withoutInheritedRules(policy), grantor, accesses))
-            .filter(policy -> !matchTypesOf(policy, resourceNames).isEmpty())
+            .filter(policy -> !matchTypesOf(policy, resourceNames, user).isEmpty())
             .allMatch(policy -> isControlledBy(policy, user, groups))
         && !doTagPoliciesRestrictUser(resource, grantor, accesses);
   }
 
   /** Like {@link #mayGrant}, but ignores the denials, row filters and masks of the user. */
-  boolean hasGrantOption(
+  public boolean hasGrantOption(
       Map<String, String> resource, Set<String> accesses, String user, Set<String> groups) {
     Grantor grantor = grantorOf(user, groups);
     Set<String> undelegatedAccesses = new HashSet<>(accesses);
@@ -192,11 +182,11 @@ final class DelegatedAdministration {
    *
    * @param revisions returns the revisions of a policy, the oldest first
    */
-  long grantOptionSince(
+  public long grantOptionSince(
       Map<String, String> resource,
       String user,
       Set<String> groups,
-      LongFunction<List<Revision>> revisions) {
+      LongFunction<List<SavedPolicy>> revisions) {
     Grantor grantor = grantorOf(user, groups);
     return delegationsOf(resource, grantor).stream()
         .mapToLong(
@@ -209,10 +199,10 @@ final class DelegatedAdministration {
   }
 
   private static long startOfDelegation(
-      RangerPolicy current, Grantor grantor, List<Revision> revisions) {
+      RangerPolicy current, Grantor grantor, List<SavedPolicy> revisions) {
     long start = Long.MAX_VALUE;
     for (int i = revisions.size() - 1; i >= 0; i--) {
-      Revision revision = revisions.get(i);
+      SavedPolicy revision = revisions.get(i);
       RangerPolicy policy = PolicyJson.read(revision.json(), RangerPolicy.class);
       PolicyJson.fillAbsentLists(policy);
       Set<String> undelegatedAccesses = new HashSet<>(Set.of("select"));
@@ -246,7 +236,7 @@ final class DelegatedAdministration {
           || (isSystemDatabase && !SystemDatabasePolicies.listsSystemDatabase(policy))) {
         continue;
       }
-      Set<MatchType> matches = matchTypesOf(policy, resourceNames);
+      Set<MatchType> matches = matchTypesOf(policy, resourceNames, grantor.user());
       if (matches.contains(MatchType.SELF_AND_ALL_DESCENDANTS)
           || (isLeaf && matches.contains(MatchType.SELF))) {
         covering.add(policy);
@@ -265,7 +255,8 @@ final class DelegatedAdministration {
   }
 
   private Grantor grantorOf(String user, Set<String> groups) {
-    return grantors.computeIfAbsent(user, name -> new Grantor(user, groups, rolesOf(user, groups)));
+    return grantors.computeIfAbsent(
+        user, name -> new Grantor(user, groups, rolesOf(user, groups), aliases));
   }
 
   private List<RangerPolicy> delegatingPoliciesOf(Grantor grantor) {
@@ -320,14 +311,14 @@ final class DelegatedAdministration {
    * @param policyType type of the policies to look for: row filters or masks. The result is false
    *     for access policies.
    */
-  boolean hasFilterOrMaskByOtherUser(
+  public boolean hasFilterOrMaskByOtherUser(
       Map<String, String> resource, int policyType, String user, Set<String> groups) {
     Map<String, Object> resourceNames = withoutStars(resource);
     return policyType != RangerPolicy.POLICY_TYPE_ACCESS
         && policies.stream()
             .filter(policy -> policy.getPolicyType() == policyType)
             .filter(policy -> !hasOverridePriority(policy))
-            .filter(policy -> !matchTypesOf(policy, resourceNames).isEmpty())
+            .filter(policy -> !matchTypesOf(policy, resourceNames, user).isEmpty())
             .anyMatch(
                 policy ->
                     DelegatedAuthors.authorOf(policy).isPresent()
@@ -357,7 +348,9 @@ final class DelegatedAdministration {
       return hidesData(
           policy.getRowFilterPolicyItems(),
           grantor,
-          item -> !"".equals(item.getRowFilterInfo().getFilterExpr()));
+          item ->
+              item.getRowFilterInfo() != null
+                  && !Objects.toString(item.getRowFilterInfo().getFilterExpr(), "").isEmpty());
     }
     if (policy.getPolicyType() == RangerPolicy.POLICY_TYPE_DATAMASK) {
       return hidesData(
@@ -440,18 +433,39 @@ final class DelegatedAdministration {
    * For example, the two resources can be equal, or one can contain the other. The set is empty if
    * no resource of the policy overlaps the given resource.
    */
-  private Set<MatchType> matchTypesOf(RangerPolicy policy, Map<String, Object> resourceNames) {
+  private Set<MatchType> matchTypesOf(
+      RangerPolicy policy, Map<String, Object> resourceNames, String user) {
+    return matchTypesOf(
+        matchersByPolicy.computeIfAbsent(policy, key -> createMatchers(serviceDef, key)),
+        resourceNames,
+        user);
+  }
+
+  /** Compares a resource with a policy's resources, in which <code>{USER}</code> means the user. */
+  public static Set<MatchType> matchTypesOf(
+      RangerServiceDef serviceDef,
+      RangerPolicy policy,
+      Map<String, Object> resourceNames,
+      String user) {
+    return matchTypesOf(createMatchers(serviceDef, policy), resourceNames, user);
+  }
+
+  private static Set<MatchType> matchTypesOf(
+      List<RangerDefaultPolicyResourceMatcher> matchers,
+      Map<String, Object> resourceNames,
+      String user) {
+    Map<String, Object> context = new HashMap<>();
+    RangerAccessRequestUtil.setCurrentUserInContext(context, user);
     Set<MatchType> matches = EnumSet.noneOf(MatchType.class);
-    for (RangerDefaultPolicyResourceMatcher matcher :
-        matchersByPolicy.computeIfAbsent(policy, this::createMatchers)) {
-      matches.add(
-          matcher.getMatchType(new RangerAccessResourceImpl(resourceNames), new HashMap<>()));
+    for (RangerDefaultPolicyResourceMatcher matcher : matchers) {
+      matches.add(matcher.getMatchType(new RangerAccessResourceImpl(resourceNames), context));
     }
     matches.remove(MatchType.NONE);
     return matches;
   }
 
-  private List<RangerDefaultPolicyResourceMatcher> createMatchers(RangerPolicy policy) {
+  private static List<RangerDefaultPolicyResourceMatcher> createMatchers(
+      RangerServiceDef serviceDef, RangerPolicy policy) {
     List<RangerDefaultPolicyResourceMatcher> createdMatchers = new ArrayList<>();
     for (Map<String, RangerPolicyResource> resources : PolicyJson.allResourcesOf(policy)) {
       RangerDefaultPolicyResourceMatcher matcher = new RangerDefaultPolicyResourceMatcher();
@@ -471,7 +485,7 @@ final class DelegatedAdministration {
    * Returns the roles that contain the user or one of the user's groups, and the roles that contain
    * these roles.
    */
-  static Set<String> rolesOf(String user, Set<String> groups, List<RangerRole> roles) {
+  public static Set<String> rolesOf(String user, Set<String> groups, List<RangerRole> roles) {
     Set<String> memberRoles = new HashSet<>();
     boolean rolesAdded = true;
     while (rolesAdded) {
