@@ -7,6 +7,7 @@ import io.nyala.security.kerberos.KerberosLogin;
 import io.nyala.security.kerberos.SpnegoToken;
 import io.nyala.security.ranger.DecisionSigningKey;
 import io.nyala.security.ranger.PolicyEnforcement;
+import io.nyala.server.rangermock.MockRangerAdmin;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.security.AccessControl;
@@ -29,7 +30,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class PolicyServices implements AutoCloseable {
   private final HttpClient client = HttpClient.newHttpClient();
-  private final PolicyAdminServer admin;
+  private final Runnable stopAdmin;
+  private final String url;
   private final KerberosLogin service;
   private final PolicyEnforcement enforcement;
 
@@ -42,6 +44,15 @@ public final class PolicyServices implements AutoCloseable {
   }
 
   public PolicyServices(Path directory, List<String> stored, Map<String, String> extraSettings)
+      throws Exception {
+    this(directory, stored, extraSettings, false);
+  }
+
+  /**
+   * @param withRanger whether a mock of Ranger Admin takes the place of the policy admin
+   */
+  public PolicyServices(
+      Path directory, List<String> stored, Map<String, String> extraSettings, boolean withRanger)
       throws Exception {
     Path key = directory.resolve("decision.key");
     DecisionSigningKey.generate(key);
@@ -58,14 +69,23 @@ public final class PolicyServices implements AutoCloseable {
     settings.put("nyala.security.decision.key.file", key.toString());
     settings.put(
         "nyala.policy.admin.audit.directories", directory.resolve("coordinator/audit").toString());
-    admin = PolicyAdminServer.start(new SiteConfiguration(settings));
+    if (withRanger) {
+      MockRangerAdmin ranger = new MockRangerAdmin("nyala_hive", "hue", "admin");
+      ranger.openToAdministratorsOnly();
+      url = ranger.url();
+      stopAdmin = ranger::close;
+    } else {
+      PolicyAdminServer admin = PolicyAdminServer.start(new SiteConfiguration(settings));
+      url = "http://localhost:" + admin.port();
+      stopAdmin = admin::close;
+    }
     try (KerberosLogin hue = login("hue")) {
       for (String policy : stored) {
         HttpResponse<String> response = send(hue, "POST", "/service/public/v2/api/policy", policy);
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
       }
     }
-    settings.put("nyala.policy.admin.url", "http://localhost:" + admin.port());
+    settings.put("nyala.policy.admin.url", url);
     settings.put("nyala.work.dir", directory.resolve("coordinator").toString());
     service = login(TestEndpoint.SERVICE);
     enforcement =
@@ -109,7 +129,7 @@ public final class PolicyServices implements AutoCloseable {
   HttpResponse<String> send(KerberosLogin login, String method, String path, String body)
       throws Exception {
     return client.send(
-        HttpRequest.newBuilder(URI.create("http://localhost:" + admin.port() + path))
+        HttpRequest.newBuilder(URI.create(url + path))
             .header("Authorization", SpnegoToken.authorizationHeader(login, "localhost"))
             .header("Content-Type", "application/json")
             .method(method, BodyPublishers.ofString(body))
@@ -121,6 +141,6 @@ public final class PolicyServices implements AutoCloseable {
   public void close() {
     enforcement.close();
     service.close();
-    admin.close();
+    stopAdmin.run();
   }
 }

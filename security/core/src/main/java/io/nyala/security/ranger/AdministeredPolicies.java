@@ -2,6 +2,7 @@ package io.nyala.security.ranger;
 
 import io.nyala.security.audit.AuditLog;
 import io.nyala.security.audit.AuditRecord;
+import io.nyala.security.ranger.policy.DelegatedAuthors;
 import io.nyala.security.ranger.policy.PolicyMacros;
 import io.nyala.security.ranger.policy.PolicySet;
 import io.nyala.security.ranger.policy.SystemDatabasePolicies;
@@ -17,12 +18,14 @@ import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.InDatabase;
 import io.nyala.spi.security.UserIdentity;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
@@ -126,6 +129,13 @@ public final class AdministeredPolicies {
             || isListed(user, roles, List.of(item.getUsers(), item.getGroups(), item.getRoles())));
   }
 
+  boolean administersZoneOf(UserIdentity user, SecurableObject object) {
+    String zone = zoneOf(object);
+    return !zone.isEmpty()
+        && !SystemDatabasePolicies.isSystemObject(object)
+        && administersZone(user, store.rolesOf(user), zone);
+  }
+
   private boolean administersZone(UserIdentity user, Set<String> roles, String name) {
     try {
       return store
@@ -169,12 +179,19 @@ public final class AdministeredPolicies {
         object.orElse(null) instanceof InDatabase member
             ? Map.of("resource:database", member.database())
             : Map.of();
+    Map<String, Boolean> ownZones = new HashMap<>(Map.of("", false));
+    Predicate<String> isOwnZone =
+        zone ->
+            ownZones.computeIfAbsent(
+                zone, name -> administersZone(user, store.rolesOf(user), name));
     try {
       Set<Long> ids =
           store.actingAs(user).findPolicies(criteria).stream()
+              .filter(policy -> knowsEditors() || !isPlatformRule(policy, user, isOwnZone))
               .map(RangerPolicy::getId)
               .collect(Collectors.toSet());
-      return Optional.of(ids::contains);
+      // A Ranger Admin answers an ordinary user with an empty list.
+      return ids.isEmpty() && !knowsEditors() ? Optional.empty() : Optional.of(ids::contains);
     } catch (NyalaException e) {
       rethrowIfUnavailable(e);
       return Optional.empty();
@@ -191,6 +208,16 @@ public final class AdministeredPolicies {
     }
     LongPredicate isReadable = readableBy(user, Optional.of(object)).orElse(id -> false);
     return id -> hasOnlyStandardMasks(id) || (isReadable.test(id) && !revealsUserProperties(id));
+  }
+
+  /** A Ranger Admin lists such rules for delegated administrators, unlike the policy admin. */
+  private static boolean isPlatformRule(
+      RangerPolicy policy, UserIdentity user, Predicate<String> isOwnZone) {
+    String zone = Objects.toString(policy.getZoneName(), "");
+    return policy.getPolicyType() != RangerPolicy.POLICY_TYPE_ACCESS
+        && DelegatedAuthors.authorOf(policy).isEmpty()
+        && !user.user().equals(policy.getUpdatedBy())
+        && !isOwnZone.test(zone);
   }
 
   private boolean revealsUserProperties(long policyId) {

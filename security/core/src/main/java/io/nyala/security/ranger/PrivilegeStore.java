@@ -2,22 +2,35 @@ package io.nyala.security.ranger;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nyala.security.audit.AuditLog;
+import io.nyala.security.audit.AuditRecord;
+import io.nyala.security.audit.RightsChangeAudit;
 import io.nyala.security.ranger.client.PolicyAdminClient;
 import io.nyala.security.ranger.client.PublicApiClient;
+import io.nyala.security.ranger.client.RangerRefusals;
+import io.nyala.security.ranger.policy.TagMatch;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.PolicySubqueryRules;
 import io.nyala.spi.security.SecurableObject;
+import io.nyala.spi.security.SecurableObject.InDatabase;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.session.ChangeStep.Effect;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerRole;
 import org.apache.ranger.plugin.util.GrantRevokeRequest;
 import org.apache.ranger.plugin.util.GrantRevokeRoleRequest;
@@ -26,11 +39,15 @@ import org.apache.ranger.plugin.util.GrantRevokeRoleRequest;
  * Reads and changes privileges and roles for SQL statements such as GRANT, REVOKE and SHOW GRANT.
  * This class sends changes to the policy admin (the server that stores policies) on behalf of the
  * user. Requests to list roles and their members also go to the policy admin. The policy admin
- * decides whether the user is authorized. Lists of grants, and of the roles that a grantee has, are
- * computed locally from the policies in force on this coordinator. Thread-safe.
+ * decides whether the user is authorized; for a Ranger Admin see {@link RangerAdminRules}. Lists of
+ * grants, and of the roles that a grantee has, are computed locally from the policies in force on
+ * this coordinator. Thread-safe.
  */
 public final class PrivilegeStore {
-  private static final String ROLES_PATH = "/service/public/v2/api/roles";
+  private static final Set<String> RESERVED_ROLES = Set.of("all", "default", "none");
+
+  private final List<Object> objectLocks = Stream.generate(Object::new).limit(256).toList();
+  private final RightsChangeAudit audit;
 
   private final PolicyAdminClient adminClient;
   private final ActivePolicies policies;
@@ -51,6 +68,7 @@ public final class PrivilegeStore {
       AuditLog audit,
       PolicySubqueryRules subqueryRules) {
     this.inspection = new AdministeredPolicies(this, audit, subqueryRules);
+    this.audit = new RightsChangeAudit(audit, InstantSource.system());
     this.refreshPolicies = refreshPolicies;
     this.adminClient = adminClient;
     this.policies = policies;
@@ -59,7 +77,45 @@ public final class PrivilegeStore {
 
   /** Returns a client that reads and writes whole policies and roles with the rights of a user. */
   public PublicApiClient actingAs(UserIdentity user) {
+    return isRangerAdmin()
+        ? new PublicApiClient(
+            adminClient,
+            user,
+            serviceName,
+            refreshPolicies,
+            new RangerAdminRules(this, audit, user))
+        : plainClient(user);
+  }
+
+  private PublicApiClient plainClient(UserIdentity user) {
     return new PublicApiClient(adminClient, user, serviceName, refreshPolicies);
+  }
+
+  private boolean isRangerAdmin() {
+    return !policies.current().orElseGet(this::downloadPolicyEngine).policySet().recordsEditors();
+  }
+
+  /** Returns the server's current policies, for a decision that must not rest on older ones. */
+  PolicyEngine downloadPolicyEngine() {
+    if (!refreshPolicies.getAsBoolean()) {
+      throw new NyalaException(
+          ErrorCode.POLICY_UNAVAILABLE,
+          "The policies cannot be downloaded, so privileges and roles cannot be changed. Retry later.");
+    }
+    return requirePolicyEngine();
+  }
+
+  /**
+   * Runs a change that reads and writes a policy of an object. A Ranger Admin accepts outdated
+   * versions, so there the changes of this coordinator take turns.
+   */
+  public <T> T changePolicyOf(SecurableObject object, Supplier<T> change) {
+    if (!isRangerAdmin()) {
+      return change.get();
+    }
+    synchronized (objectLocks.get(Math.floorMod(object.path().hashCode(), objectLocks.size()))) {
+      return change.get();
+    }
   }
 
   public AdministeredPolicies inspection() {
@@ -71,12 +127,40 @@ public final class PrivilegeStore {
     var unused = refreshPolicies.getAsBoolean();
   }
 
-  private static String userQueryParameter(UserIdentity actingUser) {
-    return "execUser=" + PolicyAdminClient.urlEncode(actingUser.user());
+  private RoleRequests roleRequests(UserIdentity user) {
+    return new RoleRequests(adminClient, user, serviceName, isRangerAdmin());
   }
 
-  private String serviceQueryParameter() {
-    return "serviceName=" + PolicyAdminClient.urlEncode(serviceName);
+  private static String queryIdParameter(AccessContext context) {
+    return PolicyAdminClient.QUERY_ID_PARAMETER
+        + "="
+        + PolicyAdminClient.urlEncode(context.queryId());
+  }
+
+  private void changeRoles(
+      AccessContext context,
+      String action,
+      Set<String> roles,
+      String details,
+      Consumer<RoleRequests> change) {
+    audit.run(
+        context,
+        roles.stream()
+            .map(
+                role ->
+                    new AuditRecord.Access(
+                        action, "role/" + role, RightsChangeAudit.STATEMENT_TYPE, List.of()))
+            .toList(),
+        details,
+        () ->
+            RangerRefusals.repeatAfterConflicts(
+                () -> change.accept(roleRequests(context.identity()))));
+  }
+
+  static String describe(List<Grantee> grantees) {
+    return grantees.stream()
+        .map(each -> each.kind().name().toLowerCase(Locale.ROOT) + " " + each.name())
+        .collect(Collectors.joining(", "));
   }
 
   /**
@@ -86,16 +170,38 @@ public final class PrivilegeStore {
    *     exists; POLICY_UNAVAILABLE if the policy admin cannot be reached. The other methods that
    *     call the policy admin can also throw POLICY_UNAVAILABLE.
    */
-  public void createRole(UserIdentity actingUser, String role) {
+  public void createRole(AccessContext context, String role) {
     RangerRole created = new RangerRole();
     created.setName(role);
-    created.setCreatedByUser(actingUser.user());
-    adminClient.change("POST", ROLES_PATH + "?" + serviceQueryParameter(), created);
+    created.setCreatedByUser(context.identity().user());
+    changeRoles(
+        context,
+        "role-create",
+        Set.of(role),
+        "",
+        requests -> {
+          if (RESERVED_ROLES.contains(role.strip().toLowerCase(Locale.ROOT))) {
+            throw new NyalaException(
+                ErrorCode.DDL_FAILED,
+                "The role names ALL, DEFAULT and NONE are reserved. Choose another name");
+          }
+          String path = requests.path("") + "&" + queryIdParameter(context);
+          requests.send(
+              "role-create", Set.of(role), server -> server.change("POST", path, created));
+        });
     refresh();
   }
 
-  public void dropRole(UserIdentity actingUser, String role) {
-    adminClient.change("DELETE", rolePath(actingUser, role), null);
+  public void dropRole(AccessContext context, String role) {
+    changeRoles(
+        context,
+        "role-delete",
+        Set.of(role),
+        "",
+        requests -> {
+          String path = requests.pathOfRole(role) + "&" + queryIdParameter(context);
+          requests.send("role-delete", Set.of(role), server -> server.change("DELETE", path, null));
+        });
     refresh();
   }
 
@@ -123,23 +229,9 @@ public final class PrivilegeStore {
     var unused = adminClient.closeChangeId(changeId);
   }
 
-  private String rolePath(UserIdentity actingUser, String role) {
-    return ROLES_PATH
-        + "/name/"
-        + PolicyAdminClient.urlEncode(role)
-        + "?"
-        + userQueryParameter(actingUser)
-        + "&"
-        + serviceQueryParameter();
-  }
-
   /** Returns the names of all roles. Throws ACCESS_DENIED unless the user is an administrator. */
   public List<String> listRoles(UserIdentity actingUser) {
-    return names(
-        adminClient.call(
-            "GET",
-            ROLES_PATH + "/names?" + userQueryParameter(actingUser) + "&" + serviceQueryParameter(),
-            null));
+    return names(roleRequests(actingUser).listNames());
   }
 
   private static List<String> names(JsonNode list) {
@@ -167,8 +259,9 @@ public final class PrivilegeStore {
 
   /** Returns the members of a role. */
   public List<RoleMembership> listRoleMembers(UserIdentity actingUser, String role) {
-    JsonNode found = adminClient.call("GET", rolePath(actingUser, role), null);
-    String creator = found.path("createdByUser").asText("");
+    JsonNode found = roleRequests(actingUser).read(role);
+    // A Ranger Admin does not store who has granted a role.
+    String creator = isRangerAdmin() ? "" : found.path("createdByUser").asText("");
     List<RoleMembership> members = new ArrayList<>();
     Map<String, Grantee.Kind> granteeKindsByField =
         Map.of(
@@ -184,13 +277,14 @@ public final class PrivilegeStore {
     return members;
   }
 
-  /** Grants or revokes roles. */
-  public void grantOrRevokeRoles(
-      UserIdentity actingUser,
+  /** Grants or revokes roles, and returns warnings for the user. */
+  public List<String> grantOrRevokeRoles(
+      AccessContext context,
       boolean revoke,
       Set<String> roles,
       List<Grantee> grantees,
       boolean withGrantOption) {
+    UserIdentity actingUser = context.identity();
     GrantRevokeRoleRequest request = new GrantRevokeRoleRequest();
     request.setGrantor(actingUser.user());
     request.setGrantorGroups(new HashSet<>(actingUser.groups()));
@@ -200,11 +294,61 @@ public final class PrivilegeStore {
     request.setRoles(names(grantees, Grantee.Kind.ROLE));
     request.setGrantOption(withGrantOption);
     request.setClientIPAddress(actingUser.clientAddress());
-    adminClient.change(
-        "PUT",
-        ROLES_PATH + (revoke ? "/revoke/" : "/grant/") + PolicyAdminClient.urlEncode(serviceName),
-        request);
-    refresh();
+    String verb = revoke ? "revoke" : "grant";
+    boolean removesMembers = revoke && !withGrantOption;
+    String details =
+        (revoke ? "from " : "to ")
+            + describe(grantees)
+            + (withGrantOption ? " (admin option)" : "");
+    changeRoles(
+        context,
+        "role-" + verb,
+        roles,
+        details,
+        requests -> {
+          if (removesMembers && requests.isRangerAdmin()) {
+            new RangerAdminRules(this, audit, actingUser).requireMayRemoveMembers(roles);
+          }
+          String path =
+              requests.path("/" + verb + "/" + PolicyAdminClient.urlEncode(serviceName))
+                  + "&"
+                  + queryIdParameter(context);
+          Runnable send =
+              () ->
+                  requests.send(
+                      "role-" + verb, roles, server -> server.change("PUT", path, request));
+          try {
+            send.run();
+          } catch (NyalaException e) {
+            if (revoke || !requests.isRangerAdmin() || !RangerRefusals.isUnknownMember(e)) {
+              throw e;
+            }
+            RangerAdminRules.requireRoles(
+                downloadPolicyEngine(), Stream.concat(roles.stream(), request.getRoles().stream()));
+            requests.addMembers(plainClient(actingUser), roles.iterator().next(), request);
+            send.run();
+          }
+        });
+    return refreshAndWarn(
+        remaining -> removesMembers ? remaining.afterRevokeOfRoles(roles, grantees) : List.of());
+  }
+
+  /** Does not throw, because the change is stored. */
+  private List<String> refreshAndWarn(Function<RemainingGrants, List<String>> warnings) {
+    if (!refreshPolicies.getAsBoolean()) {
+      return List.of(
+          "The change is stored, but the old policies apply until this coordinator can download the new ones. Check with SHOW ACCESS later");
+    }
+    try {
+      return warnings.apply(
+          new RemainingGrants(
+              requirePolicyEngine(), inspection::identityOf, audit.clock().instant()));
+    } catch (NyalaException e) {
+      return List.of(
+          "The change is stored, but other grants could not be looked up ("
+              + e.code()
+              + "). Check with SHOW ACCESS");
+    }
   }
 
   private static Set<String> names(List<Grantee> grantees, Grantee.Kind kind) {
@@ -216,35 +360,33 @@ public final class PrivilegeStore {
   /**
    * Grants or revokes privileges. Ranger's interface needs one request for each object.
    *
-   * @param accessTypesByObject Ranger's access types for each object
-   * @param withGrantOption whether the grantees may grant the privileges to others
+   * @return warnings for the user
    * @throws NyalaException OUTCOME_UNKNOWN if a request fails after another one has taken effect
    */
-  public void grantOrRevokePrivileges(
-      UserIdentity actingUser,
-      boolean revoke,
-      Map<SecurableObject, Set<String>> accessTypesByObject,
-      List<Grantee> grantees,
-      boolean withGrantOption) {
-    String path =
-        "/service/plugins/secure/services/"
-            + (revoke ? "revoke/" : "grant/")
-            + PolicyAdminClient.urlEncode(serviceName);
+  public List<String> grantOrRevokePrivileges(AccessContext context, PrivilegeChange change) {
     List<String> changedObjects = new ArrayList<>();
+    String recipients =
+        (change.isRevoke() ? " from " : " to ")
+            + describe(change.grantees())
+            + (change.withGrantOption() ? " with grant option" : "");
     try {
-      accessTypesByObject.forEach(
-          (object, accessTypes) -> {
-            adminClient.change(
-                "POST",
-                path,
-                privilegeRequest(actingUser, object, accessTypes, grantees, withGrantOption),
-                /* isLast= */ changedObjects.size() == accessTypesByObject.size() - 1);
-            changedObjects.add(object.path());
-          });
+      change
+          .accessTypesByObject()
+          .forEach(
+              (object, types) -> {
+                boolean isLast = changedObjects.size() == change.accessTypesByObject().size() - 1;
+                audit.run(
+                    context,
+                    auditSubjects(change.isRevoke(), object),
+                    String.join(", ", types) + recipients,
+                    () -> send(context, change, object, types, isLast));
+                changedObjects.add(object.path());
+              });
     } catch (NyalaException e) {
       if (changedObjects.isEmpty()) {
         throw e;
       }
+      refresh();
       throw new NyalaException(
           ErrorCode.OUTCOME_UNKNOWN,
           "The statement took effect for "
@@ -252,11 +394,60 @@ public final class PrivilegeStore {
               + " and then failed. Check its other privileges with SHOW GRANT. Cause: "
               + e.getMessage(),
           e);
-    } finally {
-      if (!changedObjects.isEmpty()) {
-        refresh();
-      }
     }
+    return refreshAndWarn(remaining -> change.isRevoke() ? remaining.after(change) : List.of());
+  }
+
+  /** Audits a GRANT or REVOKE that was denied before it could run. */
+  public void auditDenial(AccessContext context, boolean isRevoke, SecurableObject object) {
+    audit.recordOutcome(
+        context, auditSubjects(isRevoke, object), false, ErrorCode.ACCESS_DENIED.name());
+  }
+
+  private static List<AuditRecord.Access> auditSubjects(boolean isRevoke, SecurableObject object) {
+    return List.of(
+        new AuditRecord.Access(
+            isRevoke ? "revoke" : "grant",
+            object.path(),
+            RightsChangeAudit.STATEMENT_TYPE,
+            List.of(),
+            object instanceof InDatabase member ? List.of(member.database()) : List.of()));
+  }
+
+  private void send(
+      AccessContext context,
+      PrivilegeChange change,
+      SecurableObject object,
+      Set<String> types,
+      boolean isLast) {
+    UserIdentity user = context.identity();
+    GrantRevokeRequest request =
+        privilegeRequest(user, object, types, change.grantees(), change.withGrantOption());
+    String path =
+        "/service/plugins/secure/services/"
+            + (change.isRevoke() ? "revoke/" : "grant/")
+            + PolicyAdminClient.urlEncode(serviceName)
+            + "?"
+            + queryIdParameter(context);
+    Consumer<GrantRevokeRequest> post = body -> adminClient.change("POST", path, body, isLast);
+    if (!isRangerAdmin()) {
+      post.accept(request);
+      return;
+    }
+    request.setOwnerUser(change.isOwner().test(user.user()) ? user.user() : null);
+    RangerAdminGrant grant =
+        new RangerAdminGrant(
+            new RangerAdminRules(this, audit, user),
+            plainClient(user),
+            object,
+            request,
+            change.isRevoke());
+    changePolicyOf(
+        object,
+        () -> {
+          RangerRefusals.repeatAfterConflicts(() -> grant.run(post));
+          return true;
+        });
   }
 
   private static GrantRevokeRequest privilegeRequest(
@@ -287,7 +478,7 @@ public final class PrivilegeStore {
    * the object's level is the wildcard {@code *}. For example, the resource of a database has
    * {@code *} as its table and as its column.
    */
-  private static Map<String, String> toRangerResource(SecurableObject object) {
+  static Map<String, String> toRangerResource(SecurableObject object) {
     Map<String, String> names = new HashMap<>();
     if (object instanceof SecurableObject.UrlObject url) {
       names.put("url", url.url());
@@ -321,7 +512,8 @@ public final class PrivilegeStore {
    */
   public Set<String> directRolesOf(Grantee grantee) {
     Set<String> names = new HashSet<>();
-    for (RangerRole role : requirePolicyEngine().policySet().roles().getRangerRoles()) {
+    for (RangerRole role :
+        TagMatch.orEmpty(requirePolicyEngine().policySet().roles().getRangerRoles())) {
       List<RangerRole.RoleMember> members =
           switch (grantee.kind()) {
             case USER -> role.getUsers();

@@ -318,6 +318,11 @@ public final class RangerAccessControl implements AccessControl {
   public List<Long> policiesNaming(String database) {
     return policies.current().stream()
         .flatMap(engine -> engine.policySet().resourcePolicies().stream())
+        // A Ranger Admin keeps a policy after its last grant is revoked.
+        .filter(
+            policy ->
+                Boolean.TRUE.equals(policy.getIsDenyAllElse())
+                    || PolicyJson.allItemsOf(policy).findAny().isPresent())
         .filter(
             policy ->
                 PolicyJson.allResourcesOf(policy).stream()

@@ -5,6 +5,7 @@ import io.nyala.security.ranger.Grantee;
 import io.nyala.security.ranger.PrivilegeStore;
 import io.nyala.security.ranger.client.PolicyAdminClient;
 import io.nyala.security.ranger.client.PublicApiClient;
+import io.nyala.security.ranger.client.RangerRefusals;
 import io.nyala.security.ranger.policy.DelegatedAuthors;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
@@ -12,6 +13,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,6 +36,10 @@ public final class RestrictionEditor {
 
   private static final int MAX_NAME_LENGTH = 240;
 
+  /** A Ranger Admin omits disabled policies from its download, but their names are taken. */
+  private final Set<String> refusedNames = new HashSet<>();
+
+  private final PrivilegeStore store;
   private final PublicApiClient api;
   private final AdministeredPolicies inspection;
   private final String user;
@@ -41,6 +47,7 @@ public final class RestrictionEditor {
   private final String zone;
 
   public RestrictionEditor(PrivilegeStore store, UserIdentity user, RestrictionTarget target) {
+    this.store = store;
     this.api = store.actingAs(user);
     this.inspection = store.inspection();
     this.user = user.user();
@@ -176,6 +183,11 @@ public final class RestrictionEditor {
   }
 
   private RestrictionItems change(BiConsumer<Optional<RangerPolicy>, RestrictionItems> edit) {
+    return store.changePolicyOf(target.object(), () -> changeWithRetries(edit));
+  }
+
+  private RestrictionItems changeWithRetries(
+      BiConsumer<Optional<RangerPolicy>, RestrictionItems> edit) {
     Optional<RangerPolicy> stored = read();
     for (int attempt = 1; ; attempt++) {
       RangerPolicy policy = stored.orElseGet(this::newPolicy);
@@ -192,6 +204,7 @@ public final class RestrictionEditor {
         Optional<RangerPolicy> current = read();
         boolean isConflict =
             PolicyAdminClient.isConflict(e)
+                || (RangerRefusals.isNameTaken(e) && refusedNames.add(policy.getName()))
                 || !current.map(RangerPolicy::getId).equals(stored.map(RangerPolicy::getId));
         if (!isConflict || attempt == MAX_ATTEMPTS) {
           throw e.code() == ErrorCode.ACCESS_DENIED
@@ -245,7 +258,9 @@ public final class RestrictionEditor {
         target.toString().substring(0, Math.min(target.toString().length(), MAX_NAME_LENGTH));
     RangerPolicy policy = new RangerPolicy();
     policy.setName(name);
-    for (int i = 2; takenNames.contains(policy.getName()); i++) {
+    for (int i = 2;
+        takenNames.contains(policy.getName()) || refusedNames.contains(policy.getName());
+        i++) {
       policy.setName(name + " (" + i + ")");
     }
     policy.setPolicyType(target.policyType());

@@ -11,12 +11,14 @@ import io.nyala.security.kerberos.KerberosLogin;
 import io.nyala.security.ranger.DecisionSigningKey;
 import io.nyala.security.ranger.Grantee;
 import io.nyala.security.ranger.PolicyEnforcement;
+import io.nyala.security.ranger.PrivilegeChange;
 import io.nyala.security.ranger.PrivilegeStore;
 import io.nyala.security.ranger.client.PolicyAdminClient;
 import io.nyala.security.ranger.client.PolicyAdminClient.RequestOutcome;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.UserIdentity;
@@ -58,6 +60,7 @@ class LostPolicyAnswerTest {
 
   private static final UserIdentity ADMIN =
       new UserIdentity("admin", "admin@NYALA.TEST", Set.of(), "127.0.0.1");
+  private static final AccessContext STATEMENT = new AccessContext(ADMIN, "q", "s");
   private static final List<Grantee> ALICE = List.of(new Grantee(Grantee.Kind.USER, "alice"));
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -176,25 +179,25 @@ class LostPolicyAnswerTest {
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "RESTART_AFTER")
   void createRoleSucceeds(Fault fault) {
     nextFault.set(fault);
-    store.createRole(ADMIN, fault.name());
-    assertThat(store.listRoles(ADMIN)).contains(fault.name());
+    store.createRole(STATEMENT, "after_" + fault);
+    assertThat(store.listRoles(ADMIN)).contains("after_" + fault);
   }
 
   @Test
   void aRestartAfterTheCommitLeavesCreateRoleUnknownButCompletesAGrant() {
     nextFault.set(Fault.RESTART_AFTER);
-    assertFails(ErrorCode.OUTCOME_UNKNOWN, () -> store.createRole(ADMIN, "restart"));
+    assertFails(ErrorCode.OUTCOME_UNKNOWN, () -> store.createRole(STATEMENT, "restart"));
     nextFault.set(Fault.RESTART_AFTER);
-    store.grantOrRevokeRoles(ADMIN, false, Set.of("restart"), ALICE, false);
+    store.grantOrRevokeRoles(STATEMENT, false, Set.of("restart"), ALICE, false);
     assertThat(store.directRolesOf(ALICE.get(0))).contains("restart");
   }
 
   @Test
   void aLateGrantDoesNotUndoARevoke() {
-    store.createRole(ADMIN, "late");
+    store.createRole(STATEMENT, "late");
     nextFault.set(Fault.LOSE_REQUEST);
-    store.grantOrRevokeRoles(ADMIN, false, Set.of("late"), ALICE, false);
-    store.grantOrRevokeRoles(ADMIN, true, Set.of("late"), ALICE, false);
+    store.grantOrRevokeRoles(STATEMENT, false, Set.of("late"), ALICE, false);
+    store.grantOrRevokeRoles(STATEMENT, true, Set.of("late"), ALICE, false);
     assertThat(send(lostRequest).statusCode()).isEqualTo(503);
     assertThat(store.listRoleMembers(ADMIN, "late")).isEmpty();
   }
@@ -213,7 +216,7 @@ class LostPolicyAnswerTest {
             () ->
                 refusing.runAsCurrentGate(
                     () -> {
-                      store.createRole(ADMIN, "moved");
+                      store.createRole(STATEMENT, "moved");
                       return true;
                     }))
         .isSameAs(takenOver);
@@ -223,16 +226,16 @@ class LostPolicyAnswerTest {
   @Test
   void aLostRefusalIsStillARefusal() {
     nextFault.set(Fault.LOSE_ANSWER);
-    assertFails(ErrorCode.DDL_FAILED, () -> store.dropRole(ADMIN, "absent"));
+    assertFails(ErrorCode.DDL_FAILED, () -> store.dropRole(STATEMENT, "absent"));
   }
 
   @Test
   void aServerWithoutIdsGetsNoRepetition() {
     hidesChangeIds = true;
     try {
-      store.createRole(ADMIN, "kept");
+      store.createRole(STATEMENT, "kept");
       nextFault.set(Fault.LOSE_REQUEST);
-      assertFails(ErrorCode.OUTCOME_UNKNOWN, () -> store.dropRole(ADMIN, "kept"));
+      assertFails(ErrorCode.OUTCOME_UNKNOWN, () -> store.dropRole(STATEMENT, "kept"));
       assertThat(store.listRoles(ADMIN)).contains("kept");
     } finally {
       hidesChangeIds = false;
@@ -246,7 +249,9 @@ class LostPolicyAnswerTest {
     columns.put(new ColumnObject("d", "t", "b"), Set.of("peek"));
     assertFails(
         ErrorCode.OUTCOME_UNKNOWN,
-        () -> store.grantOrRevokePrivileges(ADMIN, false, columns, ALICE, false));
+        () ->
+            store.grantOrRevokePrivileges(
+                STATEMENT, new PrivilegeChange(false, columns, ALICE, false, user -> false)));
   }
 
   @Test

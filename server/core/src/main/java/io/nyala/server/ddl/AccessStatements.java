@@ -21,6 +21,7 @@ import io.nyala.planner.parser.Identifier;
 import io.nyala.security.ranger.AdministeredPolicies;
 import io.nyala.security.ranger.Grant;
 import io.nyala.security.ranger.Grantee;
+import io.nyala.security.ranger.PrivilegeChange;
 import io.nyala.security.ranger.PrivilegeStore;
 import io.nyala.security.ranger.RoleMembership;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
@@ -33,6 +34,7 @@ import io.nyala.server.statement.ResultSchema.ResultColumn;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
+import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
@@ -59,6 +61,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
@@ -120,7 +123,10 @@ public final class AccessStatements {
             .toList());
   }
 
-  public void addTo(StatementRegistry table) {
+  /**
+   * @param owns tells whether a user owns a database or table
+   */
+  public void addTo(StatementRegistry table, BiPredicate<String, SecurableObject> owns) {
     Section section = table.section(RIGHTS);
     registerRoleStatements(section);
     section
@@ -128,7 +134,7 @@ public final class AccessStatements {
         .allowUnderImpersonation()
         .handlerRequires(ANY, DatabaseObject.class)
         .handlerRequires(ANY, TableObject.class)
-        .handle(this::grantOrRevoke);
+        .handleInScope((scope, grant) -> grantOrRevoke(scope, grant, owns));
     section
         .on(ShowGrant.class, "SHOW GRANT", "show grant on table t")
         .allowUnderImpersonation()
@@ -149,21 +155,19 @@ public final class AccessStatements {
         .handle(
             (context, create) ->
                 actionWithHiveErrors(
-                    "",
-                    () -> privilegeStore.createRole(identityOf(context), create.role().name())));
+                    "", () -> privilegeStore.createRole(context.access(), create.role().name())));
     section
         .on(DropRole.class, "DROP ROLE", "drop role r")
         .allowUnderImpersonation()
         .handle(
             (context, drop) ->
                 actionWithHiveErrors(
-                    "", () -> privilegeStore.dropRole(identityOf(context), drop.role().name())));
+                    "", () -> privilegeStore.dropRole(context.access(), drop.role().name())));
     section
         .on(RoleGrant.class, "GRANT, REVOKE roles", "grant role r to user x")
         .allowUnderImpersonation()
-        .handle(
-            (context, grant) ->
-                actionWithHiveErrors("", () -> grantOrRevoke(identityOf(context), grant)));
+        .handleInScope(
+            (scope, grant) -> actionWithHiveErrors("", () -> grantOrRevoke(scope, grant)));
     section
         .on(SetRole.class, "SET ROLE", "set role r")
         .runsInRehearsal()
@@ -281,11 +285,17 @@ public final class AccessStatements {
     return new Grantee(Grantee.Kind.valueOf(principal.kind().name()), principal.name());
   }
 
-  private void grantOrRevoke(UserIdentity user, RoleGrant grant) {
+  private void grantOrRevoke(StatementScope scope, RoleGrant grant) {
     Set<String> roles =
         grant.roles().stream().map(Identifier::name).collect(toCollection(TreeSet::new));
-    privilegeStore.grantOrRevokeRoles(
-        user, grant.isRevoke(), roles, grantees(grant.principals()), grant.adminOption());
+    privilegeStore
+        .grantOrRevokeRoles(
+            scope.context().access(),
+            grant.isRevoke(),
+            roles,
+            grantees(grant.principals()),
+            grant.adminOption())
+        .forEach(scope.listener()::warn);
   }
 
   /**
@@ -293,14 +303,18 @@ public final class AccessStatements {
    * that the error does not reveal whether an object exists. When the statement runs, the policy
    * admin decides whether the user may make the change.
    */
-  private CompiledStatement grantOrRevoke(StatementContext context, PrivilegeGrant grant) {
+  private CompiledStatement grantOrRevoke(
+      StatementScope scope, PrivilegeGrant grant, BiPredicate<String, SecurableObject> owns) {
+    StatementContext context = scope.context();
     if (grant.isRevoke() && grant.grantOption()) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "REVOKE GRANT OPTION FOR is not supported. Revoke the privilege itself, and then grant"
               + " the privilege again without WITH GRANT OPTION.");
     }
-    SecurableObject object = securableObject(context, grant.target(), grant.isRevoke());
+    SecurableObject object =
+        auditingDenial(
+            context, grant, () -> securableObject(context, grant.target(), grant.isRevoke()));
     Map<SecurableObject, Set<String>> changes = new LinkedHashMap<>();
     for (Privilege privilege : grant.privileges()) {
       String access = accessType(privilege.name());
@@ -311,21 +325,56 @@ public final class AccessStatements {
         changes.computeIfAbsent(columnObject(object, column), key -> new TreeSet<>()).add(access);
       }
     }
-    changes
-        .keySet()
-        .forEach(
-            securable -> requireNoHiddenData(context, securable, "grant or revoke privileges"));
+    PrivilegeChange change =
+        auditingDenial(
+            context,
+            grant,
+            () -> {
+              changes
+                  .keySet()
+                  .forEach(
+                      securable ->
+                          requireNoHiddenData(context, securable, "grant or revoke privileges"));
+              return new PrivilegeChange(
+                  grant.isRevoke(),
+                  changes,
+                  grantees(grant.principals()),
+                  grant.grantOption(),
+                  user -> owns.test(user, object));
+            });
     String errorPrefix =
         grant.isRevoke() ? "Error revoking privileges: " : "Error granting privileges: ";
     return actionWithHiveErrors(
         errorPrefix,
         () ->
-            privilegeStore.grantOrRevokePrivileges(
-                identityOf(context),
-                grant.isRevoke(),
-                changes,
-                grantees(grant.principals()),
-                grant.grantOption()));
+            privilegeStore
+                .grantOrRevokePrivileges(context.access(), change)
+                .forEach(scope.listener()::warn));
+  }
+
+  private <T> T auditingDenial(StatementContext context, PrivilegeGrant grant, Supplier<T> check) {
+    try {
+      return check.get();
+    } catch (NyalaException e) {
+      // A test of policies compiles statements in the name of a user who has not sent them.
+      if (e.code() == ErrorCode.ACCESS_DENIED
+          && privilegeStore != null
+          && !context.access().queryId().startsWith("trial-")) {
+        privilegeStore.auditDenial(
+            context.access(),
+            grant.isRevoke(),
+            grant.target() instanceof Target.OnUrl url
+                ? new UrlObject(url.url())
+                : databaseOrTable(context, grant.target()));
+      }
+      throw e;
+    }
+  }
+
+  private static SecurableObject databaseOrTable(StatementContext context, Target target) {
+    return target instanceof Target.OnDatabase database
+        ? new DatabaseObject(database.database().name())
+        : StatementContext.tableObject(context.qualify(((Target.OnTable) target).table()));
   }
 
   /**
@@ -409,10 +458,7 @@ public final class AccessStatements {
               ? url.url()
               : context.locations().normalizeStoredLocation(url.url()));
     }
-    SecurableObject object =
-        target instanceof Target.OnDatabase database
-            ? new DatabaseObject(database.database().name())
-            : StatementContext.tableObject(context.qualify(((Target.OnTable) target).table()));
+    SecurableObject object = databaseOrTable(context, target);
     // A new security zone gives nobody a privilege, not even its administrators.
     if (context.accessControl().isVisible(context.access(), object)
         || !administersInZone(context, object)) {

@@ -21,6 +21,9 @@ import io.nyala.server.statement.RunningQueries;
 import io.nyala.server.statement.SiteDefaults;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.write.StorageLimits;
+import io.nyala.spi.security.SecurableObject;
+import io.nyala.spi.security.SecurableObject.DatabaseObject;
+import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.service.CatalogEditors;
 import io.nyala.storage.service.CommitServices;
@@ -29,6 +32,7 @@ import io.nyala.storage.snapshot.Catalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -39,6 +43,7 @@ import java.util.function.Supplier;
 public final class CatalogStatements {
   private final TableChangeCompiler changeCompiler;
   private final AccessStatements accessStatements;
+  private final BiPredicate<String, SecurableObject> owns;
   private final SessionStatements sessionStatements;
   private final InspectionStatements inspectionStatements;
   private final FunctionStatements functionStatements;
@@ -72,6 +77,12 @@ public final class CatalogStatements {
     this.changeCompiler = new TableChangeCompiler(catalog, commits, storageLimits);
 
     this.accessStatements = accessStatements;
+    this.owns =
+        (user, object) ->
+            object instanceof TableObject table
+                ? catalog.metastore().owners().ownsTable(user, table.tableName())
+                : object instanceof DatabaseObject database
+                    && catalog.metastore().owners().ownsDatabase(user, database.database());
     CatalogEditor editor = editors.catalogEditor();
     ResourceAccess resources = new ResourceAccess(fileServices);
     SiteDefaults defaults = new SiteDefaults(fileServices.hdfs().configuration()::get);
@@ -167,7 +178,7 @@ public final class CatalogStatements {
     partitionStatements.addTo(table);
     functionStatements.addTo(table, expressions);
     inspectionStatements.addTo(table);
-    accessStatements.addTo(table);
+    accessStatements.addTo(table, owns);
     accessStatements.addRestrictionsTo(table, expressions);
     sessionStatements.addTo(table);
     impalaStatements.addTo(table);

@@ -99,17 +99,19 @@ public final class TenantRowRules {
   /**
    * Returns a condition on {@code sys.audit} that selects the accesses to a tenant's databases, the
    * changes of its policies and roles, and its administrators' KILL QUERY. A policy that also names
-   * other databases is not the tenant's.
+   * other databases is not the tenant's. A record of the policy admin with a query id repeats a
+   * record of the coordinator.
    */
   public static String auditCondition(Tenant tenant) {
     String databases = listOf(tenant.databases().stream());
     String roles =
         listOf(Stream.of(TenantRole.values()).map(role -> "role/" + role.nameIn(tenant.name())));
     return """
-        `evttime` >= %s AND (
+        `evttime` >= %s AND (`restype` <> '@policyadmin' OR coalesce(`queryid`, '') = '') AND (
           (`restype` IN ('@database', '@table', '@column', '@udf')
             AND substring_index(`resource`, '/', 1) IN (%s))
-          OR (`restype` = '@policyadmin' AND `access` <> 'ROLE-READ' AND `resource` IN (%s))
+          OR (`restype` IN ('@policyadmin', '@grant') AND `access` LIKE 'ROLE-%%'
+            AND `access` <> 'ROLE-READ' AND `resource` IN (%s))
           OR (`restype` = '@tenant' AND `access` = 'KILL' AND `resource` = %s)
           OR size(array_except(split(`policydatabases`, ','), array(%s))) = 0)"""
         .formatted(creationOf(tenant), databases, roles, quoteLiteral(tenant.name()), databases);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.nyala.security.kerberos.KerberosLogin;
 import io.nyala.security.kerberos.SpnegoToken;
 import io.nyala.security.ranger.policy.PolicyJson;
@@ -50,6 +51,9 @@ public final class PolicyAdminClient {
 
   /** Name of the request header that holds the groups of the user in {@code doAs}. */
   public static final String GROUPS_HEADER = "X-Nyala-Groups";
+
+  /** Query parameter that names the statement of a change which the coordinator has audited. */
+  public static final String QUERY_ID_PARAMETER = "queryId";
 
   /** What the policy admin knows about the request with a closed id. */
   public enum RequestOutcome {
@@ -133,7 +137,7 @@ public final class PolicyAdminClient {
   }
 
   /** Returns a client whose requests name a user in Ranger's query parameter {@code doAs}. */
-  PolicyAdminClient onBehalfOf(UserIdentity user) {
+  public PolicyAdminClient onBehalfOf(UserIdentity user) {
     return new PolicyAdminClient(urls, authorization, client, retryDuration, Optional.of(user));
   }
 
@@ -164,8 +168,8 @@ public final class PolicyAdminClient {
     return failure.getCause() instanceof VersionConflict;
   }
 
-  /** Marks an error with HTTP status 409. */
-  private static final class VersionConflict extends Exception {
+  /** Marks an error with HTTP status 409, or its equivalent from a Ranger Admin. */
+  static final class VersionConflict extends Exception {
     private static final long serialVersionUID = 1;
   }
 
@@ -220,12 +224,13 @@ public final class PolicyAdminClient {
    * <p>A restarted policy admin does not know the outcome. A change that was already applied must
    * therefore either be refused or leave the same state when it is repeated.
    *
+   * @return the answer; {@code MissingNode} if it was empty or lost
    * @throws NyalaException as {@link #call} does. OUTCOME_UNKNOWN if a request may have taken
    *     effect and no repetition has succeeded. A server that issues no ids gets no such
    *     repetition.
    */
-  public void change(String method, String path, @Nullable Object body) {
-    change(method, path, body, /* isLast= */ true);
+  public JsonNode change(String method, String path, @Nullable Object body) {
+    return change(method, path, body, /* isLast= */ true);
   }
 
   /**
@@ -233,17 +238,11 @@ public final class PolicyAdminClient {
    *
    * @param isLast whether the statement is complete if this request takes effect
    */
-  public void change(String method, String path, @Nullable Object body, boolean isLast) {
+  public JsonNode change(String method, String path, @Nullable Object body, boolean isLast) {
     long deadline = System.nanoTime() + retryDuration.toNanos();
     PendingChange change = new PendingChange(method, path, body, isLast, deadline);
     try {
-      retryUntil(
-          deadline,
-          method,
-          server -> {
-            change.attempt(server);
-            return true;
-          });
+      return retryUntil(deadline, method, change::attempt);
     } catch (NyalaException e) {
       if (!change.mayHaveTakenEffect) {
         throw e;
@@ -275,7 +274,7 @@ public final class PolicyAdminClient {
       this.deadline = deadline;
     }
 
-    void attempt(URI server) throws Exception {
+    JsonNode attempt(URI server) throws Exception {
       Optional<String> id = requestChangeId(server);
       HttpRequest.Builder request = newRequest(server, method, path, body);
       id.ifPresent(value -> request.header(CHANGE_ID_HEADER, value));
@@ -283,7 +282,7 @@ public final class PolicyAdminClient {
       // which the catch block would mistake for a lost answer and retry.
       passGate(id, isLast);
       try {
-        send(request.build(), /* isChange= */ true);
+        return send(request.build(), /* isChange= */ true);
       } catch (NyalaException e) {
         if (e.code() != ErrorCode.OUTCOME_UNKNOWN || id.isEmpty()) {
           throw e;
@@ -293,6 +292,7 @@ public final class PolicyAdminClient {
           mayHaveTakenEffect |= outcome == RequestOutcome.UNKNOWN;
           throw unavailableError(method, e);
         }
+        return MissingNode.getInstance();
       }
     }
 
@@ -468,8 +468,9 @@ public final class PolicyAdminClient {
         "The request to the policy admin failed with HTTP status "
             + response.statusCode()
             + ". See the policy admin's log";
+    String serverMessage = "";
     try {
-      String serverMessage = PolicyJson.mapper().readTree(response.body()).path("msgDesc").asText();
+      serverMessage = PolicyJson.mapper().readTree(response.body()).path("msgDesc").asText();
       message = serverMessage.isEmpty() ? message : serverMessage;
     } catch (IOException e) {
       // The response has no message, so the error reports only the status.
@@ -499,7 +500,12 @@ public final class PolicyAdminClient {
     if (response.statusCode() == CONFLICT) {
       return new NyalaException(ErrorCode.DDL_FAILED, message, new VersionConflict());
     }
-    return new NyalaException(
+    if (response.statusCode() == FORBIDDEN
+        && serverMessage.isEmpty()
+        && String.valueOf(response.uri().getRawQuery()).contains("doAs=")) {
+      return RangerRefusals.missingProxyError();
+    }
+    return RangerRefusals.translate(
         response.statusCode() == FORBIDDEN ? ErrorCode.ACCESS_DENIED : ErrorCode.DDL_FAILED,
         message);
   }

@@ -28,6 +28,31 @@ public final class PublicApiClient {
   /** A Ranger Admin otherwise refuses members that its usersync has not seen. */
   private static final String CREATE_MEMBERS = "?createNonExistUserGroup=true";
 
+  private static final String CREATE_PRINCIPALS = "?createPrincipalsIfAbsent=true";
+
+  /** A Ranger Admin otherwise lists only the policies outside of zones. */
+  private static final String ALL_ZONES = "fetchZoneAndUnzonePolicies=true&";
+
+  /** The kinds of requests that write a policy or role. */
+  public enum WriteKind {
+    CREATE,
+    UPDATE,
+    UPDATE_KEEPING_EDITOR,
+    DELETE
+  }
+
+  /** Surrounds each write. It may refuse the write, or amend the policy before it is sent. */
+  public interface WriteInterceptor {
+    default void writePolicy(WriteKind kind, RangerPolicy policy, Runnable send) {
+      send.run();
+    }
+
+    default void writeRole(WriteKind kind, RangerRole role, Runnable send) {
+      send.run();
+    }
+  }
+
+  private final WriteInterceptor interceptor;
   private final PolicyAdminClient client;
   private final String user;
   private final String service;
@@ -42,6 +67,16 @@ public final class PublicApiClient {
       UserIdentity user,
       String service,
       BooleanSupplier refreshPolicies) {
+    this(client, user, service, refreshPolicies, new WriteInterceptor() {});
+  }
+
+  public PublicApiClient(
+      PolicyAdminClient client,
+      UserIdentity user,
+      String service,
+      BooleanSupplier refreshPolicies,
+      WriteInterceptor interceptor) {
+    this.interceptor = interceptor;
     this.client = client.onBehalfOf(user);
     this.user = user.user();
     this.service = service;
@@ -60,7 +95,7 @@ public final class PublicApiClient {
 
   /** Returns the policies of all services, including those on tags. Roles apply to all of them. */
   public List<RangerPolicy> listPoliciesOfAllServices() {
-    List<RangerPolicy> policies = list(API + "/policy?", RangerPolicy.class);
+    List<RangerPolicy> policies = list(API + "/policy?" + ALL_ZONES, RangerPolicy.class);
     policies.forEach(PolicyJson::fillAbsentLists);
     return policies;
   }
@@ -74,7 +109,29 @@ public final class PublicApiClient {
    * of its row filters and masks keep running with the rights of their author.
    */
   public void updatePolicyKeepingEditor(RangerPolicy policy) {
-    verifiedClient().change("PUT", API + "/policy/" + policy.getId() + "?keepAuthor=true", policy);
+    interceptor.writePolicy(
+        WriteKind.UPDATE_KEEPING_EDITOR, policy, () -> replace(policy, "?keepAuthor=true"));
+  }
+
+  /** A Ranger Admin accepts an outdated version. Only its answer shows that a change was lost. */
+  private void replace(RangerPolicy policy, String query) {
+    long stored =
+        verifiedClient()
+            .change("PUT", API + "/policy/" + policy.getId() + query, policy)
+            .path("version")
+            .asLong();
+    if (policy.getVersion() != null && stored > policy.getVersion() + 1) {
+      throw new NyalaException(
+          ErrorCode.OUTCOME_UNKNOWN,
+          "The change is stored, but it has overwritten a simultaneous change of policy %d. Look at version %d of that policy in Ranger, and repeat its change"
+              .formatted(policy.getId(), stored - 1));
+    }
+  }
+
+  public RangerPolicy readPolicy(long id) {
+    return PolicyJson.mapper()
+        .convertValue(
+            verifiedClient().call("GET", API + "/policy/" + id, null), RangerPolicy.class);
   }
 
   /**
@@ -85,7 +142,8 @@ public final class PublicApiClient {
   public List<RangerPolicy> findPolicies(Map<String, String> criteria) {
     StringBuilder path = new StringBuilder(API + "/policy?serviceName=" + urlEncode(service));
     criteria.forEach((key, value) -> path.append("&" + urlEncode(key) + "=" + urlEncode(value)));
-    List<RangerPolicy> policies = list(path + "&", RangerPolicy.class);
+    List<RangerPolicy> policies =
+        list(path + "&" + (criteria.containsKey("zoneName") ? "" : ALL_ZONES), RangerPolicy.class);
     policies.forEach(PolicyJson::fillAbsentLists);
     return policies;
   }
@@ -93,18 +151,25 @@ public final class PublicApiClient {
   /** Creates a policy in the service. The policy admin derives a missing zone. */
   public void createPolicy(RangerPolicy policy) {
     policy.setService(service);
-    verifiedClient().change("POST", API + "/policy", policy);
+    interceptor.writePolicy(
+        WriteKind.CREATE,
+        policy,
+        () -> verifiedClient().change("POST", API + "/policy" + CREATE_PRINCIPALS, policy));
   }
 
   /** Replaces the policy with the same id; see {@link PolicyAdminClient#isConflict}. */
   public void updatePolicy(RangerPolicy policy) {
-    verifiedClient().change("PUT", API + "/policy/" + policy.getId(), policy);
+    interceptor.writePolicy(WriteKind.UPDATE, policy, () -> replace(policy, CREATE_PRINCIPALS));
   }
 
   /** Deletes a policy that was read before; see {@link PolicyAdminClient#isConflict}. */
   public void deletePolicy(RangerPolicy policy) {
     String condition = policy.getVersion() == null ? "" : "?version=" + policy.getVersion();
-    verifiedClient().change("DELETE", API + "/policy/" + policy.getId() + condition, null);
+    interceptor.writePolicy(
+        WriteKind.DELETE,
+        policy,
+        () ->
+            verifiedClient().change("DELETE", API + "/policy/" + policy.getId() + condition, null));
   }
 
   /** Throws unless the user is an administrator. Other users get incomplete lists of policies. */
@@ -134,19 +199,32 @@ public final class PublicApiClient {
   /** Creates a role. The roles among its members must exist. */
   public void createRole(RangerRole role) {
     role.setCreatedByUser(user);
-    verifiedClient()
-        .change(
-            "POST", API + "/roles" + CREATE_MEMBERS + "&serviceName=" + urlEncode(service), role);
+    interceptor.writeRole(
+        WriteKind.CREATE,
+        role,
+        () ->
+            verifiedClient()
+                .change(
+                    "POST",
+                    API + "/roles" + CREATE_MEMBERS + "&serviceName=" + urlEncode(service),
+                    role));
   }
 
   /** Replaces the role with the same id; see {@link PolicyAdminClient#isConflict}. */
   public void updateRole(RangerRole role) {
-    verifiedClient().change("PUT", API + "/roles/" + role.getId() + CREATE_MEMBERS, role);
+    interceptor.writeRole(
+        WriteKind.UPDATE,
+        role,
+        () ->
+            verifiedClient().change("PUT", API + "/roles/" + role.getId() + CREATE_MEMBERS, role));
   }
 
   /** Deletes a role. Fails while a policy or another role names it. */
   public void deleteRole(RangerRole role) {
-    verifiedClient().change("DELETE", API + "/roles/" + role.getId(), null);
+    interceptor.writeRole(
+        WriteKind.DELETE,
+        role,
+        () -> verifiedClient().change("DELETE", API + "/roles/" + role.getId(), null));
   }
 
   /**
@@ -172,7 +250,7 @@ public final class PublicApiClient {
   }
 
   /**
-   * Checks once that the server acts as the user. A Ranger Admin without trusted proxies ignores
+   * Checks once that the server acts as the user. A Ranger Admin without trusted proxies may ignore
    * {@code doAs}, and would lend every user the rights of the coordinator. Servers can differ in
    * that, so with several servers each request is checked, and goes only to the server that passed.
    */
@@ -183,11 +261,7 @@ public final class PublicApiClient {
       server = client.withoutFailover();
     }
     if (!isVerified && !user.equals(loginName(server))) {
-      throw new NyalaException(
-          ErrorCode.NOT_SUPPORTED,
-          "The server that stores policies does not let the coordinator act as "
-              + user
-              + ". Make the coordinator a trusted proxy of the Ranger Admin, or upgrade the policy admin");
+      throw RangerRefusals.missingProxyError();
     }
     isVerified = !client.hasSeveralServers();
     return server;

@@ -1,0 +1,209 @@
+package io.nyala.security.ranger;
+
+import io.nyala.security.ranger.client.PublicApiClient;
+import io.nyala.security.ranger.client.RangerRefusals;
+import io.nyala.security.ranger.policy.GrantItems;
+import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.security.ranger.policy.TagMatch;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.SecurableObject;
+import io.nyala.spi.security.SecurableObject.InDatabase;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.ranger.plugin.model.RangerPolicy;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
+import org.apache.ranger.plugin.util.GrantRevokeRequest;
+
+/**
+ * Makes a GRANT or REVOKE on one object at a Ranger Admin, with the same result as at the policy
+ * admin. Ranger's request for plugins is atomic and needs no trusted proxy, but it:
+ *
+ * <ul>
+ *   <li>lifts the grantee's denials,
+ *   <li>merges the grantee's items, and so spreads or removes the grant option,
+ *   <li>removes access types by name, although {@code all} implies others,
+ *   <li>splits names at commas, and refuses users whom usersync has not delivered.
+ * </ul>
+ *
+ * <p>Where any of this matters, the policy is read, edited and written as the user instead.
+ */
+record RangerAdminGrant(
+    RangerAdminRules rules,
+    PublicApiClient api,
+    SecurableObject object,
+    GrantRevokeRequest request,
+    boolean isRevoke) {
+
+  void run(Consumer<GrantRevokeRequest> sendAsPlugin) {
+    PolicyEngine engine = rules.store().downloadPolicyEngine();
+    if (!rules.mayGrant(engine, object, request)) {
+      throw deniedError("");
+    }
+    if (!isRevoke) {
+      RangerAdminRules.requireRoles(engine, request.getRoles().stream());
+    }
+    RangerPolicy template = newPolicy(engine.zoneOf(object));
+    List<RangerPolicy> candidates =
+        engine.policySet().resourcePolicies().stream()
+            .filter(policy -> isOnSameObject(policy, template))
+            .toList();
+    boolean suitsPluginRequest =
+        request.getResource().values().stream().noneMatch(name -> name.contains(","))
+            && candidates.stream()
+                .allMatch(
+                    policy ->
+                        !engine.partlyEvaluablePolicyIds().contains(policy.getId())
+                            && isEditedCorrectlyByRanger(policy));
+    try {
+      if (!suitsPluginRequest || !trySend(sendAsPlugin, candidates)) {
+        edit(template);
+      }
+    } catch (NyalaException e) {
+      if (e.code() != ErrorCode.ACCESS_DENIED) {
+        throw e;
+      }
+      throw deniedError(
+          request.getOwnerUser() == null
+              ? ""
+              : ". This Ranger Admin does not accept a grant option that comes from {OWNER}. Ask for the privilege WITH GRANT OPTION");
+    }
+  }
+
+  /** Returns false if Ranger has refused, but may accept the edited policy. */
+  private boolean trySend(
+      Consumer<GrantRevokeRequest> sendAsPlugin, List<RangerPolicy> candidates) {
+    GrantRevokeRequest sent = PolicyJson.copy(request, GrantRevokeRequest.class);
+    if (isRevoke && request.getAccessTypes().contains("all")) {
+      candidates.stream()
+          .flatMap(policy -> policy.getPolicyItems().stream())
+          .filter(item -> GrantItems.namesGrantee(item, request))
+          .forEach(
+              item -> sent.getAccessTypes().addAll(GrantItems.accessTypesOf(item.getAccesses())));
+    }
+    try {
+      sendAsPlugin.accept(sent);
+      return true;
+    } catch (NyalaException e) {
+      boolean isZoneAdministrator =
+          e.code() == ErrorCode.ACCESS_DENIED
+              && rules.store().inspection().administersZoneOf(rules.user(), object);
+      if (!isZoneAdministrator && !RangerRefusals.isUnknownMember(e)) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private boolean isEditedCorrectlyByRanger(RangerPolicy policy) {
+    return isPlain(policy)
+        && Stream.of(
+                policy.getDenyPolicyItems(),
+                policy.getAllowExceptions(),
+                policy.getDenyExceptions())
+            .flatMap(List::stream)
+            .noneMatch(item -> GrantItems.namesGrantee(item, request))
+        && PolicyJson.allItemsOf(policy).allMatch(item -> item.getConditions().isEmpty())
+        && policy.getPolicyItems().stream()
+            .filter(item -> GrantItems.namesGrantee(item, request))
+            .allMatch(this::isEditedCorrectlyByRanger);
+  }
+
+  private boolean isEditedCorrectlyByRanger(RangerPolicyItem item) {
+    Set<String> held = GrantItems.accessTypesOf(item.getAccesses());
+    boolean coversItem =
+        request.getAccessTypes().contains("all") || request.getAccessTypes().containsAll(held);
+    boolean delegates = Boolean.TRUE.equals(item.getDelegateAdmin());
+    return isRevoke
+        ? coversItem || (!delegates && !held.contains("all"))
+        : delegates == request.getDelegateAdmin() || (coversItem && !delegates);
+  }
+
+  private void edit(RangerPolicy template) {
+    Map<String, String> criteria =
+        object instanceof InDatabase member
+            ? Map.of("resource:database", member.database())
+            : Map.of();
+    RangerPolicy policy =
+        api.findPolicies(criteria).stream()
+            .filter(each -> isOnSameObject(each, template) && isPlain(each))
+            .findFirst()
+            .orElse(template);
+    if (isRevoke
+        && policy.getPolicyItems().stream()
+            .noneMatch(item -> GrantItems.namesGrantee(item, request))) {
+      return;
+    }
+    GrantItems.apply(policy, request, isRevoke);
+    if (policy.getId() == null) {
+      api.createPolicy(policy);
+    } else {
+      api.updatePolicy(policy);
+    }
+  }
+
+  private RangerPolicy newPolicy(String zone) {
+    Map<String, RangerPolicyResource> levels = new HashMap<>();
+    request
+        .getResource()
+        .forEach(
+            (level, name) ->
+                levels.put(level, new RangerPolicyResource(name, false, request.getIsRecursive())));
+    RangerPolicy policy = new RangerPolicy();
+    policy.setName("grant-" + UUID.randomUUID());
+    policy.setDescription("created by GRANT");
+    policy.setPolicyType(RangerPolicy.POLICY_TYPE_ACCESS);
+    policy.setResources(levels);
+    policy.setZoneName(zone);
+    return policy;
+  }
+
+  /** Returns whether Ranger could choose a policy for the request. */
+  private boolean isOnSameObject(RangerPolicy policy, RangerPolicy template) {
+    return policy.getPolicyType() == RangerPolicy.POLICY_TYPE_ACCESS
+        && Boolean.TRUE.equals(policy.getIsEnabled())
+        && template.getZoneName().equals(Objects.toString(policy.getZoneName(), ""))
+        && PolicyJson.allResourcesOf(policy).stream()
+            .anyMatch(
+                levels ->
+                    levels.keySet().equals(request.getResource().keySet())
+                        && levels.entrySet().stream()
+                            .allMatch(level -> isRequestedName(level.getKey(), level.getValue())));
+  }
+
+  private boolean isRequestedName(String level, RangerPolicyResource names) {
+    String wanted = request.getResource().get(level);
+    return Boolean.TRUE.equals(names.getIsExcludes())
+        != names.getValues().stream()
+            .allMatch(
+                name -> level.equals("url") ? name.equals(wanted) : name.equalsIgnoreCase(wanted));
+  }
+
+  /** Returns whether a policy is for one object, at normal priority and at all times. */
+  private boolean isPlain(RangerPolicy policy) {
+    return PolicyJson.allResourcesOf(policy).size() == 1
+        && Objects.requireNonNullElse(policy.getPolicyPriority(), 0)
+            == RangerPolicy.POLICY_PRIORITY_NORMAL
+        && TagMatch.orEmpty(policy.getValiditySchedules()).isEmpty()
+        && TagMatch.orEmpty(policy.getConditions()).isEmpty()
+        && policy.getResources().values().stream()
+            .allMatch(
+                names ->
+                    !Boolean.TRUE.equals(names.getIsExcludes())
+                        && Boolean.TRUE.equals(names.getIsRecursive()) == request.getIsRecursive());
+  }
+
+  private NyalaException deniedError(String advice) {
+    return new NyalaException(
+        ErrorCode.ACCESS_DENIED,
+        "User %s doesn't have necessary permission for %s on %s%s"
+            .formatted(request.getGrantor(), isRevoke ? "revoke" : "grant", object.path(), advice));
+  }
+}

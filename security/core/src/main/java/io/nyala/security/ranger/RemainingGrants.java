@@ -1,0 +1,168 @@
+package io.nyala.security.ranger;
+
+import io.nyala.security.ranger.policy.DelegatedAdministration;
+import io.nyala.security.ranger.policy.PolicySet;
+import io.nyala.security.ranger.policy.PolicyValidity;
+import io.nyala.security.ranger.policy.SystemDatabasePolicies;
+import io.nyala.security.ranger.policy.TagMatch;
+import io.nyala.spi.security.SecurableObject;
+import io.nyala.spi.security.SecurableObject.UrlObject;
+import io.nyala.spi.security.UserIdentity;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.ranger.plugin.model.RangerPolicy;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
+import org.apache.ranger.plugin.model.RangerRole;
+import org.apache.ranger.plugin.policyengine.RangerPolicyEngine;
+import org.apache.ranger.plugin.policyresourcematcher.RangerPolicyResourceMatcher.MatchType;
+import org.apache.ranger.plugin.util.ServiceTags;
+
+/**
+ * Tells a user what a REVOKE has left. Like SHOW ACCESS, the warnings give only the ids of
+ * policies, because the user may not be allowed to read their names, objects and members.
+ *
+ * @param identities finds the groups of a user
+ */
+record RemainingGrants(
+    PolicyEngine engine, Function<String, UserIdentity> identities, Instant now) {
+  private static final int MAX_IDS = 20;
+
+  List<String> after(PrivilegeChange revoke) {
+    List<String> warnings = new ArrayList<>();
+    for (Grantee grantee : revoke.grantees()) {
+      Predicate<RangerPolicyItem> includesGrantee = itemsOf(grantee, revoke.isOwner());
+      revoke
+          .accessTypesByObject()
+          .forEach(
+              (object, types) -> {
+                List<String> ids =
+                    engine.policySet().allPolicies().stream()
+                        .filter(
+                            policy ->
+                                policy.getPolicyItems().stream()
+                                    .filter(includesGrantee)
+                                    .anyMatch(item -> grantsAny(item, types)))
+                        .filter(policy -> appliesTo(policy, object, grantee))
+                        .map(RangerPolicy::getId)
+                        .sorted()
+                        .map(String::valueOf)
+                        .toList();
+                if (!ids.isEmpty()) {
+                  warnings.add(
+                      "A revoked privilege on %s, or on a part of it, is still granted to %s by policy %s%s. Revoke that grant too, or ask an administrator of policies"
+                          .formatted(
+                              object instanceof UrlObject ? "the URI" : object.path(),
+                              PrivilegeStore.describe(List.of(grantee)),
+                              String.join(", ", ids.subList(0, Math.min(ids.size(), MAX_IDS))),
+                              ids.size() > MAX_IDS ? " and more" : ""));
+                }
+              });
+    }
+    return warnings;
+  }
+
+  List<String> afterRevokeOfRoles(Set<String> roles, List<Grantee> grantees) {
+    return grantees.stream()
+        .flatMap(
+            grantee ->
+                rolesOf(grantee, groupsOf(grantee)).stream()
+                    .filter(roles::contains)
+                    .map(
+                        role ->
+                            "The role %s is still granted to %s through a group or another role. See SHOW PRINCIPALS"
+                                .formatted(role, PrivilegeStore.describe(List.of(grantee)))))
+        .toList();
+  }
+
+  private Predicate<RangerPolicyItem> itemsOf(Grantee grantee, Predicate<String> isOwner) {
+    Set<String> users = new HashSet<>(Set.of("{USER}"));
+    if (grantee.kind() == Grantee.Kind.USER) {
+      users.add(grantee.name());
+      if (engine.grantsToOwners() && isOwner.test(grantee.name())) {
+        users.add("{OWNER}");
+      }
+    }
+    Set<String> groups = groupsOf(grantee);
+    Set<String> roles = rolesOf(grantee, groups);
+    return item ->
+        item.getUsers().stream().anyMatch(users::contains)
+            || item.getGroups().stream().anyMatch(groups::contains)
+            || item.getRoles().stream().anyMatch(roles::contains);
+  }
+
+  private Set<String> groupsOf(Grantee grantee) {
+    Set<String> groups = new HashSet<>(Set.of(RangerPolicyEngine.GROUP_PUBLIC));
+    if (grantee.kind() != Grantee.Kind.ROLE) {
+      groups.addAll(
+          grantee.kind() == Grantee.Kind.USER
+              ? identities.apply(grantee.name()).groups()
+              : Set.of(grantee.name()));
+    }
+    return groups;
+  }
+
+  private Set<String> rolesOf(Grantee grantee, Set<String> groups) {
+    Set<String> roles =
+        DelegatedAdministration.rolesOf(
+            grantee.kind() == Grantee.Kind.USER ? grantee.name() : "",
+            groups,
+            List.copyOf(TagMatch.orEmpty(engine.policySet().roles().getRangerRoles())));
+    if (grantee.kind() == Grantee.Kind.ROLE) {
+      roles.addAll(withImpliedRoles(engine.policySet(), Set.of(grantee.name())));
+    }
+    return roles;
+  }
+
+  /** Returns roles together with all roles that their members have by them. */
+  static Set<String> withImpliedRoles(PolicySet policies, Set<String> roles) {
+    Set<String> found = new HashSet<>(roles);
+    List<String> implied =
+        TagMatch.orEmpty(policies.roles().getRangerRoles()).stream()
+            .filter(
+                role ->
+                    role.getRoles().stream().anyMatch(member -> roles.contains(member.getName())))
+            .map(RangerRole::getName)
+            .toList();
+    return found.addAll(implied) ? withImpliedRoles(policies, found) : found;
+  }
+
+  private static boolean grantsAny(RangerPolicyItem item, Set<String> types) {
+    return item.getAccesses().stream()
+        .map(access -> access.getType().replace("hive:", ""))
+        .anyMatch(type -> type.equals("all") || types.contains(type) || types.contains("all"));
+  }
+
+  private boolean appliesTo(RangerPolicy policy, SecurableObject object, Grantee grantee) {
+    if (!Boolean.TRUE.equals(policy.getIsEnabled())
+        || PolicyValidity.hasExpired(policy, now)
+        || (SystemDatabasePolicies.isSystemObject(object)
+            && !SystemDatabasePolicies.listsSystemDatabase(policy))) {
+      return false;
+    }
+    String zone = Objects.toString(policy.getZoneName(), "");
+    Map<String, String> names = PrivilegeStore.toRangerResource(object);
+    names.values().removeIf("*"::equals);
+    if (policy.getResources().containsKey("tag")) {
+      ServiceTags tags = engine.policySet().tags();
+      return tags != null
+          && zone.equals(engine.tagZoneOf(object))
+          && TagMatch.appliesToAnyTag(policy, TagMatch.tagsOfRelatedResources(names, tags));
+    }
+    return zone.equals(engine.zoneOf(object))
+        && DelegatedAdministration.matchTypesOf(
+                engine.policySet().policies().getServiceDef(),
+                policy,
+                new HashMap<>(names),
+                grantee.name())
+            .stream()
+            .anyMatch(match -> match != MatchType.ANCESTOR);
+  }
+}

@@ -1,0 +1,169 @@
+package io.nyala.server.ddl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nyala.security.ranger.Grantee;
+import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.security.restriction.RestrictionEditor;
+import io.nyala.security.restriction.RestrictionRule;
+import io.nyala.security.restriction.RestrictionTarget;
+import io.nyala.server.rangermock.MockRangerAdmin;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.ranger.plugin.model.RangerPolicy;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Administration where a Ranger Admin differs: its settings, default policies and refusals. */
+final class RangerAdministrationTest {
+  private GrantLab lab;
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws Exception {
+    lab = new GrantLab(directory, true);
+    lab.createWithPolicy(
+        "t",
+        "'*'",
+        "'policyItems': [{'users': ['root', 'owner'], 'accesses': [{'type': 'select'}]}]");
+  }
+
+  @AfterEach
+  void stop() {
+    lab.close();
+  }
+
+  private RestrictionEditor editor(String user) {
+    return new RestrictionEditor(
+        lab.policies.privilegeStore(),
+        lab.session(user).identity(),
+        new RestrictionTarget("sales", "t", "card"));
+  }
+
+  private void mask(String author, String user) {
+    assertThat(
+            editor(author)
+                .put(
+                    Map.of(new Grantee(Grantee.Kind.USER, user), RestrictionRule.custom("'x'")),
+                    true))
+        .isEmpty();
+  }
+
+  private void editMaskInRanger(String user, Consumer<RangerPolicy> edit) {
+    RangerPolicy policy = lab.api().findPolicies(Map.of("policyType", "1")).get(0);
+    edit.accept(policy);
+    assertThat(
+            lab.ranger.call(
+                user,
+                "PUT",
+                MockRangerAdmin.API + "/policy/" + policy.getId(),
+                PolicyJson.write(policy)))
+        .startsWith("200");
+    lab.awaitPolicies();
+  }
+
+  @Test
+  void errorsNameTheMissingSetting() {
+    lab.ranger.omit(MockRangerAdmin.GRANTORS);
+    lab.assertFails("root", "grant select on sales.t to user ann", MockRangerAdmin.GRANTORS);
+    lab.ranger.omit(MockRangerAdmin.TRUSTED_PROXY);
+    lab.assertFails("root", "create role r", MockRangerAdmin.TRUSTED_PROXY);
+    assertThatThrownBy(() -> mask("root", "ann"))
+        .hasMessageContaining(MockRangerAdmin.TRUSTED_PROXY);
+    assertThatThrownBy(() -> lab.api().requireAdministrator())
+        .hasMessageContaining(MockRangerAdmin.TRUSTED_PROXY);
+  }
+
+  @Test
+  void aSiteWithoutATrustedProxyKeepsItsStatements() {
+    lab.ranger.omit(MockRangerAdmin.TRUSTED_PROXY);
+    lab.run("root", "grant all on sales.t to user ann with grant option");
+    lab.run("ann", "grant select on sales.t to user ben");
+    lab.assertFails("ben", "grant select on sales.t to user cid", "necessary permission");
+    lab.run("ann", "revoke all on sales.t from user ben");
+    assertThat(lab.mayReadTable("ben", "t")).isFalse();
+    lab.assertFails(
+        "root", "revoke select on sales.t from user ann", MockRangerAdmin.TRUSTED_PROXY);
+    lab.ranger.restore(MockRangerAdmin.SERVICE_ADMINISTRATORS);
+    lab.run("root", "create role r");
+    lab.assertFails("ann", "drop role r", "necessary permission");
+  }
+
+  @Test
+  void ownersGrantWhereRangerLetsThem() {
+    String grant = "grant select on sales.t to user ann";
+    lab.assertFails("owner", grant, "{OWNER}");
+    lab.ranger.letOwnersGrant();
+    lab.run("owner", grant);
+    assertThat(lab.mayReadTable("ann", "t")).isTrue();
+    mask("root", "owner");
+    lab.assertFails("owner", grant, "necessary permission");
+    lab.run("root", "revoke select on sales.t from user owner");
+    assertThat(lab.warnings).singleElement().asString().contains("still granted to user owner");
+  }
+
+  @Test
+  void administratorsCreateUnknownMembers() {
+    lab.ranger.forget("ann", "ben", "cid", "dan");
+    lab.run("root", "grant select on sales.t to user ann with grant option");
+    lab.run("root", "create role r");
+    lab.run("root", "grant role r to group ben with admin option");
+    assertThat(lab.run("root", "show principals r")).containsExactly("ben|GROUP|true||USER|0");
+    mask("root", "cid");
+    lab.assertFails("ann", "grant select on sales.t to user dan", "wait for usersync");
+    lab.run("ann", "revoke select on sales.t from user dan");
+  }
+
+  @Test
+  void simultaneousChangesAreRepeated() {
+    lab.run("root", "create role r");
+    for (String sql : List.of("grant role r to user ann", "grant select on sales.t to role r")) {
+      lab.ranger.failUpdates(2);
+      lab.run("root", sql);
+    }
+    assertThat(lab.mayReadTable("ann", "t")).isTrue();
+    mask("root", "ann");
+    lab.ranger.failUpdates(2);
+    mask("root", "ben");
+  }
+
+  @Test
+  void anOverwrittenChangeIsReported() {
+    RangerPolicy outdated = lab.api().findPolicies(Map.of("policyName", "t")).get(0);
+    lab.run("root", "revoke select on sales.t from user owner");
+    assertThatThrownBy(() -> lab.api().updatePolicy(outdated))
+        .hasMessageContaining("has overwritten");
+  }
+
+  @Test
+  void aDisabledMaskDoesNotBlockANewOne() {
+    mask("root", "ann");
+    editMaskInRanger("root", policy -> policy.setIsEnabled(false));
+    mask("root", "ann");
+    assertThat(lab.api().findPolicies(Map.of("policyType", "1"))).hasSize(2);
+  }
+
+  @Test
+  void anEditInRangerEndsTheControlOfTheAuthor() {
+    lab.run("root", "grant all on database sales to user ann with grant option");
+    mask("ann", "ben");
+    editMaskInRanger(
+        "root", policy -> policy.getDataMaskPolicyItems().get(0).setUsers(List.of("ann")));
+    assertThatThrownBy(() -> editor("ann").remove(List.of(), false))
+        .hasMessageContaining("may not change");
+  }
+
+  @Test
+  void aMaskOfAnEarlierReleaseStaysWithItsEditor() {
+    lab.run("root", "grant all on database sales to user ann, user cid with grant option");
+    mask("ann", "ben");
+    editMaskInRanger("ann", policy -> policy.setOptions(new HashMap<>()));
+    assertThatThrownBy(() -> mask("cid", "dan")).hasMessageContaining("may not change");
+    mask("ann", "dan");
+  }
+}
