@@ -20,9 +20,11 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -353,10 +355,19 @@ public final class RestPolicySource implements PolicySource {
     return none;
   }
 
-  /** Returns null if the server has the known version. */
-  private <T> @Nullable T downloadIfChanged(
-      Part part, Class<T> type, long version, @Nullable Date updateTime)
-      throws IOException, InterruptedException {
+  /** Tries all downloads, and returns the keys of a Ranger service that lack this client. */
+  public List<String> findMissingPermissions() throws IOException, InterruptedException {
+    List<String> keys = new ArrayList<>();
+    for (Part part : List.of(Part.POLICIES, Part.TAGS, Part.ATTRIBUTES)) {
+      int status = send(downloadUri(part, -1, null)).statusCode();
+      if (status == 401 || status == 403) {
+        keys.add(part.permissionKey);
+      }
+    }
+    return keys;
+  }
+
+  private URI downloadUri(Part part, long version, @Nullable Date updateTime) {
     String query =
         "?"
             + part.versionParameter
@@ -366,11 +377,18 @@ public final class RestPolicySource implements PolicySource {
                 ? ""
                 : "&" + UPDATE_TIME_PARAMETER + "=" + updateTime.toInstant().toEpochMilli())
             + "&lastActivationTime="
-            + activationTimes.getOrDefault(part, 0L)
+            + (version < 0 ? 0 : activationTimes.getOrDefault(part, 0L))
             + "&pluginId="
             + urlEncode(pluginId)
             + "&clusterName=&supportsPolicyDeltas=false&pluginCapabilities=0";
-    URI uri = URI.create(baseUri + part.path + urlEncode(serviceName) + query);
+    return URI.create(baseUri + part.path + urlEncode(serviceName) + query);
+  }
+
+  /** Returns null if the server has the known version. */
+  private <T> @Nullable T downloadIfChanged(
+      Part part, Class<T> type, long version, @Nullable Date updateTime)
+      throws IOException, InterruptedException {
+    URI uri = downloadUri(part, version, updateTime);
     if (sessionCookie != null) {
       try {
         return readResponse(part, type, send(uri));

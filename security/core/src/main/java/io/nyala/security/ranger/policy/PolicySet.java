@@ -89,7 +89,8 @@ public record PolicySet(
         .anyMatch(PolicyMacros::usesAttributes);
   }
 
-  private static Stream<@Nullable String> expressionsOf(RangerPolicy policy) {
+  /** Returns the SQL of the row filters and masks of a policy. */
+  public static Stream<@Nullable String> expressionsOf(RangerPolicy policy) {
     return Stream.concat(
         policy.getRowFilterPolicyItems().stream()
             .map(item -> item.getRowFilterInfo())
@@ -109,7 +110,8 @@ public record PolicySet(
     return unavailable;
   }
 
-  private boolean lacksAttributes() {
+  /** Returns whether policies need attributes that could not be downloaded. */
+  public boolean lacksAttributes() {
     return users != null && UNAVAILABLE_VERSION.equals(users.getUserStoreVersion());
   }
 

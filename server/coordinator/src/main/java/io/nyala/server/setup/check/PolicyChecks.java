@@ -8,6 +8,7 @@ import io.nyala.security.kerberos.IdentityResolver;
 import io.nyala.security.kerberos.KerberosLogin;
 import io.nyala.security.ranger.client.PolicyTls;
 import io.nyala.security.ranger.client.RestPolicySource;
+import io.nyala.security.ranger.policy.PolicySet;
 import io.nyala.server.http.HttpKeys;
 import io.nyala.server.setup.SetupArguments;
 import io.nyala.server.setup.check.Checklist.Step;
@@ -18,6 +19,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.hadoop.conf.Configuration;
@@ -37,7 +39,7 @@ final class PolicyChecks {
           .when(
               "status 403",
               "Add the principal to nyala.policy.admin.engines of the policy admin. In Ranger, add"
-                  + " its short name to policy.download.auth.users of the service.")
+                  + " its short name to the named key of the service.")
           .when("has no service", "Set nyala.policy.service to the name of the Hive service.")
           .when(
               "PKIX",
@@ -53,6 +55,9 @@ final class PolicyChecks {
   private final Checklist checklist;
   private final CheckedProcess process;
   private final SiteConfiguration site;
+
+  /** Set by the thread of the download, if it has reached a Ranger Admin. */
+  private volatile Optional<RangerChecks> rangerChecks = Optional.empty();
 
   PolicyChecks(Checklist checklist, CheckedProcess process) {
     this.checklist = checklist;
@@ -94,32 +99,48 @@ final class PolicyChecks {
 
   /** Downloads the policies as a coordinator does, but does not store them. */
   void checkDownload(Step<KerberosLogin> login) {
-    checklist.check(
-        "policies",
-        DOWNLOAD_REMEDIES,
-        () -> {
-          String service = site.get(SecurityKeys.POLICY_SERVICE);
-          RestPolicySource source =
-              new RestPolicySource(
-                  site.get(SecurityKeys.POLICY_ADMIN_URL),
-                  service,
-                  login.value(),
-                  RestPolicySource.localPluginId(service),
-                  PolicyTls.loadTrustedCertificates(site),
-                  () -> {});
-          int count;
-          try {
-            count = source.fetch(-1, -1).map(set -> set.allPolicies().size()).orElse(0);
-          } catch (java.net.ConnectException e) {
-            throw new IOException(
-                "No connection is possible to " + site.get(SecurityKeys.POLICY_ADMIN_URL) + ".", e);
-          }
-          return count == 0
-              ? Finding.warning(
-                  "The service " + service + " has no policies, so all access is denied.",
-                  "Write policies; see docs/secure/policies.md.")
-              : Finding.ok("The policies of " + service + " were downloaded (" + count + ").");
-        });
+    checklist.check("policies", DOWNLOAD_REMEDIES, () -> download(login.value()));
+    rangerChecks.ifPresent(checks -> checks.run(checklist));
+  }
+
+  private Finding download(KerberosLogin login) throws IOException, InterruptedException {
+    String url = site.get(SecurityKeys.POLICY_ADMIN_URL);
+    String service = site.get(SecurityKeys.POLICY_SERVICE);
+    RestPolicySource source =
+        new RestPolicySource(
+            url,
+            service,
+            login,
+            RestPolicySource.localPluginId(service),
+            PolicyTls.loadTrustedCertificates(site),
+            () -> {});
+    PolicySet policies;
+    try {
+      policies = source.fetch(-1, -1).orElseThrow();
+    } catch (java.net.ConnectException e) {
+      throw new IOException("No connection is possible to " + url + ".", e);
+    } catch (IOException e) {
+      if (String.valueOf(e.getMessage()).contains("status 403")) {
+        keepIfApplicable(new RangerChecks(site, login, source, Optional.empty()));
+      }
+      throw e;
+    }
+    keepIfApplicable(new RangerChecks(site, login, source, Optional.of(policies)));
+    if (policies.lacksAttributes()) {
+      return Finding.failure(
+          "Policies need the attributes of users, which cannot be downloaded.",
+          "Check userstore.download.auth.users of the service, and the server's log.");
+    }
+    int count = policies.allPolicies().size();
+    return count == 0
+        ? Finding.warning(
+            "The service " + service + " has no policies, so all access is denied.",
+            "Write policies; see docs/secure/policies.md.")
+        : Finding.ok("The policies of " + service + " were downloaded (" + count + ").");
+  }
+
+  private void keepIfApplicable(RangerChecks checks) {
+    rangerChecks = Optional.of(checks).filter(RangerChecks::isRangerAdmin);
   }
 
   /** Checks the settings that only a policy admin has. */

@@ -21,10 +21,10 @@ import java.util.stream.Collectors;
 final class AdministratorTasks {
   /**
    * A jq program that edits the configuration of a Ranger service. It allows the user in the jq
-   * variable $u to download policies, to download tags, and to grant and revoke privileges.
+   * variable $u to download policies, tags and attributes, and to grant and revoke privileges.
    */
   private static final String RANGER_JQ_FILTER =
-      "reduce (\"policy.download\", \"tag.download\", \"policy.grantrevoke\") as $k (.;"
+      "reduce (\"policy.download\", \"tag.download\", \"userstore.download\", \"policy.grantrevoke\") as $k (.;"
           + " .configs[$k + \".auth.users\"] |= ((. // \"\" | split(\",\")) + [$u] | unique |"
           + " join(\",\")))";
 
@@ -252,6 +252,19 @@ final class AdministratorTasks {
     appendCodeLine("  " + toShellCommand("jq", "--arg", "u", user, RANGER_JQ_FILTER) + " |");
     appendCodeLine(
         "  " + curl + " -X PUT -H 'Content-Type: application/json' -H 'X-XSRF-HEADER: true' -d @-");
+    appendExplanation(
+        "Tenants and the statements for roles, masks and row filters act as their user. Add these keys to\n"
+            + "ranger-admin-site.xml, with the groups of your users in place of GROUPS, and restart each Ranger Admin:");
+    String prefix = "ranger.proxyuser." + user;
+    appendCodeLine(SiteXml.property("ranger.authentication.allow.trustedproxy", "true"));
+    appendCodeLine(
+        SiteXml.property(prefix + ".hosts", String.join(",", plan.coordinators().hosts())));
+    appendCodeLine(
+        SiteXml.property(prefix + ".users", String.join(",", plan.policies().administrators())));
+    appendCodeLine(SiteXml.property(prefix + ".groups", "GROUPS"));
+    appendExplanation(
+        "If row filters or masks have subqueries, list their tables in coordinator/nyala-site.xml:");
+    appendCodeLine(SiteXml.property(SecurityKeys.POLICY_LOOKUP_TABLES.name(), "DATABASE.TABLE"));
   }
 
   private void addHostTasks() {

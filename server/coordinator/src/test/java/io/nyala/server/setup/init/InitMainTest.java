@@ -205,7 +205,10 @@ final class InitMainTest {
             "Enter host names in lower case",
             "ZooKeeper servers as host:port [z1:2181,z2:2182]",
             "RULE:[2:$1@$0](nyala-executor@EXAMPLE\\.COM)s/.*/nyala/",
-            "https://ranger:6182/service/public/v2/api/service/name/cm_hive");
+            "https://ranger:6182/service/public/v2/api/service/name/cm_hive",
+            "userstore.download",
+            "ranger.authentication.allow.trustedproxy",
+            "ranger.proxyuser.nyala.hosts");
     assertThat(site(ProcessKind.EXECUTOR).get(SecurityKeys.KERBEROS_PRINCIPAL))
         .isEqualTo("nyala-executor/_HOST@EXAMPLE.COM");
     assertThat(output().resolve("executor/core-site.xml")).content().contains("nyala-executor@");
