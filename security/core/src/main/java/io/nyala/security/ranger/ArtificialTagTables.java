@@ -1,5 +1,7 @@
 package io.nyala.security.ranger;
 
+import io.nyala.security.ranger.policy.ConditionExpression.Input;
+import io.nyala.security.ranger.policy.PolicyHardening;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.TagMatch;
 import io.nyala.spi.security.SecurableObject;
@@ -64,6 +66,10 @@ record ArtificialTagTables(
     copy.setPolicies(new ArrayList<>());
     copy.setTagPolicies(
         PolicyJson.copy(service.getTagPolicies(), ServicePolicies.TagPolicies.class));
+    // A tag in a table's properties can be the copy of an imported tag, whose attributes are lost.
+    PolicyHardening hardening =
+        new PolicyHardening(copy.getTagPolicies().getServiceDef(), Set.of(Input.TAG_ATTRIBUTES));
+    copy.getTagPolicies().getPolicies().forEach(hardening::hardenConditions);
     Map<String, SecurityZoneInfo> zones = new HashMap<>();
     if (service.getSecurityZones() != null) {
       for (String name : service.getSecurityZones().keySet()) {

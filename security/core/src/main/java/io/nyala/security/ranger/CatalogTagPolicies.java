@@ -2,6 +2,11 @@ package io.nyala.security.ranger;
 
 import io.nyala.security.audit.AuditLog;
 import io.nyala.security.ranger.DecisionCache.Decision;
+import io.nyala.security.ranger.policy.PolicyConditions;
+import io.nyala.security.ranger.policy.TagMatch;
+import io.nyala.spi.catalog.TableTags;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject;
@@ -13,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -168,5 +174,32 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
   @Override
   public Set<String> tagsInPolicyStore(ColumnObject column) {
     return policies.current().map(engine -> engine.tagsOf(column)).orElse(Set.of());
+  }
+
+  /** Refuses to copy a tag such as {@code EXPIRES_ON}, which would deny the target to all users. */
+  @Override
+  public Set<String> missingTags(
+      Set<String> requiredTags, ColumnObject column, TableTags catalogTags) {
+    Set<String> missing = TagPolicies.super.missingTags(requiredTags, column, catalogTags);
+    for (String tag : missing) {
+      if (policies.current().filter(engine -> needsAttributes(engine, column, tag)).isPresent()) {
+        throw new NyalaException(
+            ErrorCode.NOT_SUPPORTED,
+            "The tag %s cannot be copied to %s.%s, because a policy needs the tag's attributes. Ask an administrator of policies to import the tag for the target first"
+                .formatted(tag, column.database(), column.table()));
+      }
+    }
+    return missing;
+  }
+
+  private static boolean needsAttributes(PolicyEngine engine, ColumnObject column, String tag) {
+    return Stream.ofNullable(engine.policySet().policies().getTagPolicies())
+        .flatMap(service -> service.getPolicies().stream())
+        .filter(policy -> policy.getIsEnabled() && TagMatch.appliesToAnyTag(policy, Set.of(tag)))
+        .filter(
+            policy ->
+                zonesOf(engine, column)
+                    .anyMatch(Objects.toString(policy.getZoneName(), "")::equals))
+        .anyMatch(PolicyConditions::deniesAllWithoutAttributes);
   }
 }

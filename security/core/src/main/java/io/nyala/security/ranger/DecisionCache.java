@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 
 /**
@@ -64,9 +65,10 @@ final class DecisionCache {
    * @param address the client's address; empty if no policy depends on the client's address
    */
   private record UserKey(
-      String user, Set<String> groups, Set<String> activeRoles, String address) {}
+      String user, Set<String> groups, Set<String> activeRoles, String address, long lastExpiry) {}
 
   private final boolean dependsOnClientAddress;
+  private final LongSupplier lastExpiry;
   private final Map<UserKey, Map<AccessRequest, Decision>> decisions = new ConcurrentHashMap<>();
   private final Map<UserKey, Map<TableRead, FilterAndMasks>> filtersAndMasks =
       new ConcurrentHashMap<>();
@@ -79,8 +81,10 @@ final class DecisionCache {
 
   /**
    * @param dependsOnClientAddress whether decisions depend on the client's address
+   * @param lastExpiry returns when a tag last expired; earlier decisions are not used
    */
-  DecisionCache(boolean dependsOnClientAddress) {
+  DecisionCache(boolean dependsOnClientAddress, LongSupplier lastExpiry) {
+    this.lastExpiry = lastExpiry;
     this.dependsOnClientAddress = dependsOnClientAddress;
   }
 
@@ -125,7 +129,8 @@ final class DecisionCache {
             identity.user(),
             identity.groups(),
             identity.activeRoles(),
-            dependsOnClientAddress ? identity.clientAddress() : "");
+            dependsOnClientAddress ? identity.clientAddress() : "",
+            lastExpiry.getAsLong());
     Map<Q, A> cachedAnswers = answers.computeIfAbsent(userKey, unused -> new ConcurrentHashMap<>());
     return question -> {
       A cachedAnswer = cachedAnswers.get(question);

@@ -7,6 +7,7 @@ import io.nyala.security.ranger.DecisionCache.FilterAndMasks;
 import io.nyala.security.ranger.DecisionCache.TableRead;
 import io.nyala.security.ranger.policy.DelegatedAuthors;
 import io.nyala.security.ranger.policy.DelegatedRules;
+import io.nyala.security.ranger.policy.ExpressionCondition;
 import io.nyala.security.ranger.policy.JdbcAwareUrlMatcher;
 import io.nyala.security.ranger.policy.PolicyHardening;
 import io.nyala.security.ranger.policy.PolicyJson;
@@ -102,10 +103,7 @@ final class PolicyEngine {
   /** Has only the platform's row filters and masks. Null if there are no delegated rules. */
   private final @Nullable RangerBasePlugin platformRangerEngine;
 
-  /**
-   * Caches decisions. Null if decisions can change while the policies stay the same, for example
-   * because a policy is valid only in certain periods.
-   */
+  /** Caches decisions. Null if a policy or tag is valid only in certain periods. */
   private final @Nullable DecisionCache decisionCache;
 
   private PolicyEngine(
@@ -119,7 +117,10 @@ final class PolicyEngine {
       InstantSource clock) {
     this.clock = clock;
     this.validity = PolicyValidity.of(policySet);
-    this.decisionCache = validity.dependsOnTime() ? null : new DecisionCache(needsClientAddress);
+    this.decisionCache =
+        validity.hasPeriods()
+            ? null
+            : new DecisionCache(needsClientAddress, () -> validity.lastExpiryAt(clock.millis()));
     this.partlyEvaluablePolicyIds = List.copyOf(partlyEvaluablePolicyIds);
     this.policySet = policySet;
     this.lastEditorsByPolicyId = policySet.lastEditorsByPolicyId();
@@ -176,7 +177,8 @@ final class PolicyEngine {
       policies.setPolicies(new ArrayList<>());
     }
     policies.setServiceDef(JdbcAwareUrlMatcher.replaceUrlMatcherIn(policies.getServiceDef()));
-    PolicyHardening hardening = new PolicyHardening(policies.getServiceDef());
+    PolicyHardening hardening =
+        new PolicyHardening(policies.getServiceDef(), policySet.missingInputs(false));
     List<RangerPolicy> all = allPolicies(policies);
     List<Long> unevaluableIds = new ArrayList<>();
     all.stream().filter(hardening::harden).map(RangerPolicy::getId).forEach(unevaluableIds::add);
@@ -184,7 +186,8 @@ final class PolicyEngine {
     ServicePolicies.TagPolicies tagPolicies = policies.getTagPolicies();
     boolean hasTagPolicies = tagPolicies != null && hasPolicies(tagPolicies);
     if (hasTagPolicies) {
-      PolicyHardening tagHardening = new PolicyHardening(tagPolicies.getServiceDef());
+      PolicyHardening tagHardening =
+          new PolicyHardening(tagPolicies.getServiceDef(), policySet.missingInputs(true));
       tagPolicies.getPolicies().stream()
           .filter(tagHardening::harden)
           .map(RangerPolicy::getId)
@@ -638,6 +641,7 @@ final class PolicyEngine {
     request.setAccessTime(Date.from(clock.instant()));
     request.setClientIPAddress(identity.clientAddress());
     request.setRemoteIPAddress(identity.clientAddress());
+    request.getContext().put(ExpressionCondition.POLICY_SET_KEY, policySet);
     return request;
   }
 

@@ -1,5 +1,7 @@
 package io.nyala.security.ranger;
 
+import io.nyala.security.ranger.policy.ConditionExpression.Input;
+import io.nyala.security.ranger.policy.PolicyConditions;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicyValidity;
 import io.nyala.security.ranger.policy.TagMatch;
@@ -21,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerDataMaskPolicyItem;
@@ -32,6 +35,7 @@ import org.apache.ranger.plugin.policyengine.RangerPolicyEngine;
 import org.apache.ranger.plugin.policyengine.RangerPolicyEngineOptions;
 import org.apache.ranger.plugin.policyevaluator.RangerOptimizedPolicyEvaluator;
 import org.apache.ranger.plugin.policyevaluator.RangerPolicyEvaluator;
+import org.apache.ranger.plugin.util.ServiceTags;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,7 +196,7 @@ final class RangerTableProtection implements TableProtection {
         .anyMatch(access -> access.getType().matches("(?i)(hive:)?(select|all|_all|_read)"));
   }
 
-  private static Rule toRule(Kind kind, RangerPolicy policy, ColumnObject column) {
+  private Rule toRule(Kind kind, RangerPolicy policy, ColumnObject column) {
     boolean hidesData = kind == Kind.DENIAL || kind == Kind.EXCLUSION;
     Set<String> identifiers = new HashSet<>();
     for (RangerRowFilterPolicyItem item : policy.getRowFilterPolicyItems()) {
@@ -211,7 +215,27 @@ final class RangerTableProtection implements TableProtection {
       }
     }
     return new Rule(
-        kind, policy.getId(), policy.getName(), effectOf(policy, column), hidesData, identifiers);
+        kind,
+        policy.getId(),
+        policy.getName(),
+        effectOf(policy, column) + tagAttributesReadBy(policy, column),
+        hidesData,
+        identifiers);
+  }
+
+  /** Describes the attributes of a column's imported tags, if a policy's conditions read any. */
+  private String tagAttributesReadBy(RangerPolicy policy, ColumnObject column) {
+    ServiceTags tags = engine.policySet().tags();
+    if (tags == null || !PolicyConditions.reads(policy, Input.TAG_ATTRIBUTES)) {
+      return "";
+    }
+    Map<String, String> names =
+        Map.of("database", column.database(), "table", column.table(), "column", column.column());
+    return TagMatch.instancesOf(names, tags).stream()
+        .filter(tag -> !tag.getAttributes().isEmpty())
+        .map(tag -> tag.getType() + PolicyJson.write(new TreeMap<>(tag.getAttributes())))
+        .sorted()
+        .collect(Collectors.joining());
   }
 
   private static void addIdentifiers(String expression, Set<String> identifiers) {

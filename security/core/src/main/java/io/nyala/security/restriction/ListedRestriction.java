@@ -88,7 +88,7 @@ public record ListedRestriction(
                 "Policy "
                     + policy.getId()
                     + " has a condition or macro that cannot be evaluated, so such items grant nothing"
-                    + " and always restrict. Use only conditions on IP addresses and the supported macros")
+                    + " and always restrict. Use only the supported conditions and macros")
         .toList();
   }
 

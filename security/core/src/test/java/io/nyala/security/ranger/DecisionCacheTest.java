@@ -45,7 +45,7 @@ class DecisionCacheTest {
 
   @Test
   void everyPartOfAnIdentityThatPoliciesSeeIsAskedForItself() {
-    DecisionCache remembered = new DecisionCache(false);
+    DecisionCache remembered = new DecisionCache(false, () -> 0);
     UserIdentity elsewhere = new UserIdentity("ann", "ann@R", Set.of("staff"), "10.0.0.2");
     List<UserIdentity> different =
         List.of(
@@ -59,7 +59,7 @@ class DecisionCacheTest {
     }
     assertThat(asked).isEqualTo(different);
     asked.clear();
-    DecisionCache byAddress = new DecisionCache(true);
+    DecisionCache byAddress = new DecisionCache(true, () -> 0);
     ask(byAddress, ANN);
     ask(byAddress, elsewhere);
     assertThat(asked).containsExactly(ANN, elsewhere);
@@ -67,7 +67,7 @@ class DecisionCacheTest {
 
   @Test
   void aViewOfATableIsForTheSameUserAndColumnsOnly() {
-    DecisionCache remembered = new DecisionCache(false);
+    DecisionCache remembered = new DecisionCache(false, () -> 0);
     TableObject table = new TableObject("sales", "flights");
     Function<TableRead, FilterAndMasks> engine =
         reading -> {
@@ -87,7 +87,7 @@ class DecisionCacheTest {
 
   @Test
   void namesThatNothingCanHaveTakeNoMemory() {
-    DecisionCache remembered = new DecisionCache(false);
+    DecisionCache remembered = new DecisionCache(false, () -> 0);
     AccessRequest endless =
         new AccessRequest(AccessAction.SELECT, new TableObject("sales", "x".repeat(1_000)));
     ask(remembered, ANN, endless);

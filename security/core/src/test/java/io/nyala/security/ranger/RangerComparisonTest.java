@@ -65,7 +65,7 @@ final class RangerComparisonTest {
     UNKNOWN_ADDRESS("an unknown client address"),
     INACTIVE_ROLE("a role that SET ROLE has deactivated"),
     NO_USABLE_PRIVILEGE("an object on which each granted privilege is also denied"),
-    SCRIPT_CONDITION("a condition other than `ip-range`"),
+    SCRIPT_CONDITION("an unsupported condition"),
     MACRO_IN_NAME("`${{…}}` or `{OWNER}` in a resource name");
 
     private final String documentation;

@@ -243,7 +243,7 @@ class TagAndZonePolicyTest {
   void aConditionOnATagThatNeedsAScriptDenies() {
     TestPolicies policies = new TestPolicies().allow("sales/*/*", "alice", "select");
     RangerPolicyItem expired = TestPolicies.item("alice", "hive:select");
-    expired.setConditions(List.of(TestPolicies.condition("accessed-after-expiry", "yes")));
+    expired.setConditions(List.of(TestPolicies.condition("expression", "new Date().getDay() > 5")));
     policies.tag("sales/flights/cost", "EXPIRES_ON").addDenyPolicyItem(expired);
     PolicyEngine engine = PolicyEngine.build(policies.build());
     assertThat(engine.partlyEvaluablePolicyIds()).containsExactly(1_000L);

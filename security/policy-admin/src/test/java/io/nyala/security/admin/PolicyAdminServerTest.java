@@ -396,7 +396,7 @@ class PolicyAdminServerTest {
         """
         {"service":"nyala_hive_tags","name":"old","resources":{"tag":{"values":["OLD"]}},
         "denyPolicyItems":[{"users":["alice"],"accesses":[{"type":"hive:select"}],
-        "conditions":[{"type":"accessed-after-expiry","values":["yes"]}]}]}""";
+        "conditions":[{"type":"expression","values":["new Date().getDay() > 5"]}]}]}""";
     long id = ok(send(admin, "POST", API + "/policy", policy)).get("id").asLong();
     SiteConfiguration coordinator =
         configuration(

@@ -2,6 +2,7 @@ package io.nyala.server.access;
 
 import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
@@ -174,6 +175,12 @@ public record OwnerAwareAccess(AccessControl delegate, OwnerLookup owners)
     @Override
     public Set<String> tagsInPolicyStore(ColumnObject column) {
       return policies.tagsInPolicyStore(column);
+    }
+
+    @Override
+    public Set<String> missingTags(
+        Set<String> requiredTags, ColumnObject column, TableTags catalogTags) {
+      return policies.missingTags(requiredTags, column, catalogTags);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.nyala.security.ranger.policy;
 
+import io.nyala.security.ranger.policy.ConditionExpression.Input;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.ranger.plugin.conditionevaluator.RangerScriptConditionEvaluator;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerDataMaskPolicyItem;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
@@ -55,9 +57,8 @@ public final class PolicyHardening {
   private static final Logger log = LoggerFactory.getLogger(PolicyHardening.class);
 
   /**
-   * Ranger's evaluator for IP address conditions, which is the only supported evaluator. This
-   * evaluator needs neither a script engine nor external data, and it reports no match for a value
-   * that it cannot parse.
+   * Ranger's evaluator for IP address conditions. This evaluator needs neither a script engine nor
+   * external data, and it reports no match for a value that it cannot parse.
    */
   static final String IP_EVALUATOR_CLASS =
       "org.apache.ranger.plugin.conditionevaluator.RangerIpMatcher";
@@ -77,18 +78,35 @@ public final class PolicyHardening {
   private static final String ANY_ADDRESS = "*";
   private static final String OWNER_PLACEHOLDER = "{OWNER}";
 
-  /** Names of the condition types that this process can evaluate. */
-  private final Set<String> evaluableConditionTypes = new HashSet<>();
+  private final Set<String> addressConditionTypes = new HashSet<>();
+  private final Set<String> scriptConditionTypes = new HashSet<>();
+  private final Set<Input> missingInputs;
 
-  /** Replaces the evaluators of the unsupported conditions in the service definition, in place. */
-  public PolicyHardening(RangerServiceDef serviceDef) {
+  /**
+   * Replaces the evaluators of conditions in the service definition, in place.
+   *
+   * @param missingInputs a condition that reads one of these inputs cannot be evaluated
+   */
+  public PolicyHardening(RangerServiceDef serviceDef, Set<Input> missingInputs) {
+    this.missingInputs = Set.copyOf(missingInputs);
     for (RangerPolicyConditionDef definition : serviceDef.getPolicyConditions()) {
       if (IP_EVALUATOR_CLASS.equals(definition.getEvaluator())) {
-        evaluableConditionTypes.add(definition.getName());
+        addressConditionTypes.add(definition.getName());
+      } else if (isScript(definition)) {
+        scriptConditionTypes.add(definition.getName());
+        definition.setEvaluator(ExpressionCondition.class.getName());
       } else {
         definition.setEvaluator(AlwaysTrueCondition.class.getName());
       }
     }
+  }
+
+  private static boolean isScript(RangerPolicyConditionDef definition) {
+    return ConditionExpression.EXPIRY_TYPE.equals(definition.getName())
+        ? ConditionExpression.EXPIRY_SCRIPT.equals(
+            definition.getEvaluatorOptions().get("scriptTemplate"))
+        : RangerScriptConditionEvaluator.class.getName().equals(definition.getEvaluator())
+            || ExpressionCondition.class.getName().equals(definition.getEvaluator());
   }
 
   /**
@@ -106,12 +124,28 @@ public final class PolicyHardening {
     if (!hideMacrosAndCheckSupport(policy)) {
       causes.add("an unsupported macro ${{...}} in a row filter or mask");
     }
+    if (hardenConditions(policy)) {
+      causes.add("an unsupported condition");
+    }
+    if (!causes.isEmpty()) {
+      log.warn(
+          "Policy {} ({}) cannot be evaluated because of {}. The policy's grants are ignored, and"
+              + " its restrictions always apply",
+          policy.getId(),
+          policy.getName(),
+          String.join(" and ", causes));
+    }
+    return !causes.isEmpty();
+  }
+
+  /** Rewrites the items whose conditions cannot be evaluated. Returns whether there are any. */
+  public boolean hardenConditions(RangerPolicy policy) {
+    PolicyJson.fillAbsentLists(policy);
     boolean hasUnsupportedPolicyCondition = !isEvaluable(policy.getConditions());
     Predicate<RangerPolicyItem> isUnevaluable =
         item -> hasUnsupportedPolicyCondition || !isEvaluable(item.getConditions());
-    if (hasUnsupportedPolicyCondition || PolicyJson.allItemsOf(policy).anyMatch(isUnevaluable)) {
-      causes.add("an unsupported condition");
-    }
+    boolean isRewritten =
+        hasUnsupportedPolicyCondition || PolicyJson.allItemsOf(policy).anyMatch(isUnevaluable);
     policy.setPolicyItems(withoutUnevaluableItems(policy.getPolicyItems(), isUnevaluable));
     policy.setDenyExceptions(withoutUnevaluableItems(policy.getDenyExceptions(), isUnevaluable));
     policy.getRowFilterPolicyItems().stream()
@@ -123,18 +157,10 @@ public final class PolicyHardening {
             item ->
                 item.setDataMaskInfo(
                     new RangerPolicyItemDataMaskInfo(RangerPolicy.MASK_TYPE_NULL, null, null)));
-    conditionsOf(policy)
+    PolicyJson.allConditionsOf(policy)
         .filter(condition -> !isEvaluable(condition))
         .forEach(condition -> condition.setValues(new ArrayList<>(List.of(ANY_ADDRESS))));
-    if (!causes.isEmpty()) {
-      log.warn(
-          "Policy {} ({}) cannot be evaluated because of {}. The policy's grants are ignored, and"
-              + " its restrictions always apply",
-          policy.getId(),
-          policy.getName(),
-          String.join(" and ", causes));
-    }
-    return !causes.isEmpty();
+    return isRewritten;
   }
 
   /**
@@ -274,23 +300,25 @@ public final class PolicyHardening {
   }
 
   private boolean isEvaluable(RangerPolicyItemCondition condition) {
+    return scriptConditionTypes.contains(condition.getType())
+        ? ConditionExpression.parse(condition)
+            .filter(expression -> missingInputs.stream().noneMatch(expression::reads))
+            .isPresent()
+        : isAddressCondition(condition);
+  }
+
+  private boolean isAddressCondition(RangerPolicyItemCondition condition) {
     // A condition without values counts as not evaluable, because Ranger's matchers would treat it
     // as true for every user.
-    return evaluableConditionTypes.contains(condition.getType())
+    return addressConditionTypes.contains(condition.getType())
         && !condition.getValues().isEmpty()
         && condition.getValues().stream().noneMatch(String::isBlank);
   }
 
   /** Returns whether a policy has a condition on the client's address. */
   public boolean needsClientAddress(RangerPolicy policy) {
-    return conditionsOf(policy)
-        .anyMatch(each -> isEvaluable(each) && !each.getValues().contains(ANY_ADDRESS));
-  }
-
-  private static Stream<RangerPolicyItemCondition> conditionsOf(RangerPolicy policy) {
-    return Stream.concat(
-        policy.getConditions().stream(),
-        PolicyJson.allItemsOf(policy).flatMap(item -> item.getConditions().stream()));
+    return PolicyJson.allConditionsOf(policy)
+        .anyMatch(each -> isAddressCondition(each) && !each.getValues().contains(ANY_ADDRESS));
   }
 
   private static List<RangerPolicyItem> withoutUnevaluableItems(

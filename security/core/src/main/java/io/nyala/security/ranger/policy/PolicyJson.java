@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItemCondition;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 import org.apache.ranger.plugin.model.RangerServiceDef;
 import org.apache.ranger.plugin.util.ServiceDefUtil;
@@ -74,8 +75,7 @@ public final class PolicyJson {
   /**
    * Returns Ranger's own service definition for Hive, which has the id 3. The definition lists the
    * kinds of resources, access types and masks that policies can use. This method adds two types of
-   * conditions. Nyala evaluates the first, {@code ip-range}. The second, {@code _expression} (a
-   * script), is declared only so that Nyala can recognize and refuse such conditions.
+   * conditions. They are {@code ip-range} and {@code _expression}; see {@link ConditionExpression}.
    */
   public static RangerServiceDef hiveServiceDef() {
     return addIpAndScriptConditions(embeddedServiceDef("hive"));
@@ -138,6 +138,13 @@ public final class PolicyJson {
             policy.getRowFilterPolicyItems(),
             policy.getDataMaskPolicyItems())
         .flatMap(List::stream);
+  }
+
+  /** Returns the conditions of a policy and of its items. */
+  static Stream<RangerPolicyItemCondition> allConditionsOf(RangerPolicy policy) {
+    return Stream.concat(
+        TagMatch.orEmpty(policy.getConditions()).stream(),
+        allItemsOf(policy).flatMap(item -> item.getConditions().stream()));
   }
 
   private static RangerServiceDef addIpAndScriptConditions(RangerServiceDef definition) {

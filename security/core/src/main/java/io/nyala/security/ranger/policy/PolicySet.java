@@ -1,11 +1,14 @@
 package io.nyala.security.ranger.policy;
 
+import io.nyala.security.ranger.policy.ConditionExpression.Input;
 import java.util.ArrayList;
 import java.util.Date;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
@@ -22,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param policies the complete policies, never a delta to an earlier version
  * @param tags null if the service has no tag-based policies
- * @param users the attributes of users and groups; null if no row filter or mask uses attributes of
- *     users
+ * @param users the attributes of users and groups; null if no policy uses attributes of users
  */
 public record PolicySet(
     ServicePolicies policies,
@@ -82,11 +84,31 @@ public record PolicySet(
     return all;
   }
 
-  /** Returns whether a row filter or mask uses attributes of users. */
+  /** Returns whether a condition, row filter or mask uses attributes of users. */
   public boolean usesUserAttributes() {
-    return allPolicies().stream()
-        .flatMap(PolicySet::expressionsOf)
-        .anyMatch(PolicyMacros::usesAttributes);
+    return hasConditionOn(Input.USER_ATTRIBUTES)
+        || allPolicies().stream()
+            .flatMap(PolicySet::expressionsOf)
+            .anyMatch(PolicyMacros::usesAttributes);
+  }
+
+  private boolean hasConditionOn(Input input) {
+    return allPolicies().stream().anyMatch(policy -> PolicyConditions.reads(policy, input));
+  }
+
+  /**
+   * Returns the inputs that conditions cannot read. Only a Ranger Admin has attributes of users,
+   * and only a tag policy has a tag.
+   */
+  public Set<Input> missingInputs(boolean isForTagPolicies) {
+    Set<Input> missing = EnumSet.noneOf(Input.class);
+    if (users == null || lacksAttributes() || recordsEditors()) {
+      missing.add(Input.USER_ATTRIBUTES);
+    }
+    if (!isForTagPolicies) {
+      missing.add(Input.TAG_ATTRIBUTES);
+    }
+    return missing;
   }
 
   /** Returns the SQL of the row filters and masks of a policy. */
@@ -125,10 +147,14 @@ public record PolicySet(
     return lacksAttributes() && expressionsOf(policy).anyMatch(PolicyMacros::usesAttributes);
   }
 
-  /** Returns whether an item names a role, or a row filter or mask lists the user's roles. */
+  /**
+   * Returns whether an item or condition names a role, or a row filter or mask lists the user's
+   * roles.
+   */
   public boolean usesRoles() {
     List<RangerPolicy> all = allPolicies();
     return all.stream().flatMap(PolicyJson::allItemsOf).anyMatch(item -> !item.getRoles().isEmpty())
+        || hasConditionOn(Input.ROLES)
         || all.stream()
             .flatMap(PolicySet::expressionsOf)
             .anyMatch(text -> PolicyMacros.containsMacro(text) && text.contains("UR_NAMES"));

@@ -4,8 +4,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerValiditySchedule;
 import org.apache.ranger.plugin.policyevaluator.RangerValidityScheduleEvaluator;
@@ -19,7 +23,11 @@ public final class PolicyValidity {
 
   private volatile KnownState known = new KnownState(Long.MIN_VALUE, 0);
 
-  private PolicyValidity(List<LongPredicate> conditions) {
+  /** The dates of tags that conditions compare with the time, in epoch milliseconds. */
+  private final NavigableSet<Long> expiries = new TreeSet<>();
+
+  private PolicyValidity(List<LongPredicate> conditions, Stream<Instant> expiryTimes) {
+    expiryTimes.forEach(time -> expiries.add(time.toEpochMilli()));
     this.conditions = conditions;
   }
 
@@ -37,7 +45,7 @@ public final class PolicyValidity {
     }
     List<LongPredicate> conditions = new ArrayList<>();
     periods.forEach(period -> conditions.add(conditionOf(period)));
-    return new PolicyValidity(conditions);
+    return new PolicyValidity(conditions, PolicyConditions.expiryTimes(policySet));
   }
 
   private static LongPredicate conditionOf(RangerValiditySchedule period) {
@@ -48,13 +56,23 @@ public final class PolicyValidity {
     }
   }
 
-  /** Returns whether decisions can change while the policies stay the same. */
-  public boolean dependsOnTime() {
+  /** Returns whether a policy or tag has validity periods. */
+  public boolean hasPeriods() {
     return !conditions.isEmpty();
   }
 
-  /** Returns a hash of the periods that hold at a time; 0 if none does. */
+  /** Returns the latest date of a tag that has been reached at a time; 0 if there is none. */
+  public long lastExpiryAt(long millis) {
+    return Objects.requireNonNullElse(expiries.floor(millis), 0L);
+  }
+
+  /** Returns a number that changes when a period begins or ends, or a tag expires. */
   public long stateAt(long millis) {
+    return periodsAt(millis) + lastExpiryAt(millis);
+  }
+
+  /** Returns a hash of the periods that hold at a time; 0 if none does. */
+  private long periodsAt(long millis) {
     // A period includes its end, so the first millisecond of a second differs from the others.
     long tick = millis / 1000 * 2 + (millis % 1000 == 0 ? 0 : 1);
     KnownState last = known;

@@ -1,5 +1,6 @@
 package io.nyala.security.ranger.policy;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -7,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 import org.apache.ranger.plugin.model.RangerServiceResource;
@@ -28,6 +30,15 @@ public final class TagMatch {
    *     table=orders}
    */
   public static Set<String> tagsOf(Map<String, String> names, ServiceTags storedTags) {
+    return typesOf(instancesOf(names, storedTags));
+  }
+
+  private static Set<String> typesOf(List<RangerTag> tags) {
+    return tags.stream().map(RangerTag::getType).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Like {@link #tagsOf}, but returns the tags with their attributes. */
+  public static List<RangerTag> instancesOf(Map<String, String> names, ServiceTags storedTags) {
     return tagsOfMatchingResources(
         storedTags,
         taggedResourcePatterns ->
@@ -45,22 +56,24 @@ public final class TagMatch {
    */
   public static Set<String> tagsOfRelatedResources(
       Map<String, String> names, ServiceTags storedTags) {
-    return tagsOfMatchingResources(
-        storedTags,
-        taggedResourcePatterns ->
-            (names.isEmpty()
-                    || taggedResourcePatterns.keySet().stream().anyMatch(names::containsKey))
-                && names.entrySet().stream()
-                    .allMatch(
-                        name ->
-                            !taggedResourcePatterns.containsKey(name.getKey())
-                                || matchesName(
-                                    taggedResourcePatterns.get(name.getKey()), name.getValue())));
+    return typesOf(
+        tagsOfMatchingResources(
+            storedTags,
+            taggedResourcePatterns ->
+                (names.isEmpty()
+                        || taggedResourcePatterns.keySet().stream().anyMatch(names::containsKey))
+                    && names.entrySet().stream()
+                        .allMatch(
+                            name ->
+                                !taggedResourcePatterns.containsKey(name.getKey())
+                                    || matchesName(
+                                        taggedResourcePatterns.get(name.getKey()),
+                                        name.getValue()))));
   }
 
-  private static Set<String> tagsOfMatchingResources(
+  private static List<RangerTag> tagsOfMatchingResources(
       ServiceTags storedTags, Predicate<Map<String, RangerPolicyResource>> isRelevant) {
-    Set<String> tags = new TreeSet<>();
+    List<RangerTag> tags = new ArrayList<>();
     if (storedTags.getResourceToTagIds() == null) {
       return tags;
     }
@@ -69,7 +82,7 @@ public final class TagMatch {
         for (Long id : orEmpty(storedTags.getResourceToTagIds().get(resource.getId()))) {
           RangerTag tag = storedTags.getTags().get(id);
           if (tag != null) {
-            tags.add(tag.getType());
+            tags.add(tag);
           }
         }
       }

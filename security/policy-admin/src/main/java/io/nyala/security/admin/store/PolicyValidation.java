@@ -1,5 +1,6 @@
 package io.nyala.security.admin.store;
 
+import io.nyala.security.ranger.policy.ConditionExpression;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicyMacros;
 import java.util.ArrayList;
@@ -286,12 +287,14 @@ final class PolicyValidation {
   private void checkConditions(String fieldPath, List<RangerPolicyItemCondition> conditions) {
     for (RangerPolicyItemCondition condition : conditions) {
       String type = condition.getType();
-      if (ServiceDefUtil.IMPLICIT_CONDITION_EXPRESSION_NAME.equals(type)) {
+      if (ServiceDefUtil.IMPLICIT_CONDITION_EXPRESSION_NAME.equals(type)
+          && ConditionExpression.parse(condition).isEmpty()) {
         errors.add(
             fieldPath
                 + ": the condition "
                 + type
-                + " is not supported, because it needs a script engine and Nyala has none");
+                + " is not supported, because it needs a script engine and Nyala has none."
+                + " Use one expression of tests such as IS_IN_GROUP('g'), with &&, || and !");
       } else if (ServiceDefUtil.getConditionDef(serviceDef, type) == null) {
         errors.add(fieldPath + ": the condition " + type + " does not exist");
       } else if (condition.getValues().isEmpty()

@@ -1,5 +1,7 @@
 package io.nyala.security.admin.store;
 
+import io.nyala.security.ranger.policy.ConditionExpression.Input;
+import io.nyala.security.ranger.policy.PolicyConditions;
 import io.nyala.security.ranger.policy.PolicyHardening;
 import io.nyala.security.ranger.policy.PolicyValidity;
 import io.nyala.security.ranger.policy.TagMatch;
@@ -156,6 +158,13 @@ public final class PolicyWarnings {
     List<String> warnings = new ArrayList<>();
     if (PolicyValidity.hasExpired(policy, clock.instant())) {
       warnings.add("All validity periods of the policy have ended. Extend or remove them");
+    }
+    if (PolicyConditions.reads(policy, Input.USER_ATTRIBUTES)
+        || (PolicyConditions.reads(policy, Input.TAG_ATTRIBUTES)
+            && !policy.getResources().containsKey("tag"))) {
+      warnings.add(
+          "A condition reads attributes that this policy cannot know, so it grants nothing and"
+              + " always restricts. Test groups or roles instead");
     }
     if (PolicyHardening.hasUnevaluableName(policy)) {
       warnings.add(

@@ -1,0 +1,232 @@
+package io.nyala.security.ranger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nyala.security.ranger.policy.ConditionExpression;
+import io.nyala.security.ranger.policy.PolicySet;
+import io.nyala.spi.catalog.TableTags;
+import io.nyala.spi.security.AccessAction;
+import io.nyala.spi.security.AccessContext;
+import io.nyala.spi.security.AccessRequest;
+import io.nyala.spi.security.PolicySubqueryRules;
+import io.nyala.spi.security.SecurableObject.ColumnObject;
+import io.nyala.spi.security.SecurableObject.TableObject;
+import io.nyala.spi.security.TablePolicy;
+import io.nyala.spi.security.TableProtection;
+import io.nyala.spi.security.UserIdentity;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.ranger.plugin.model.RangerPolicy;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItemCondition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Plain conditions have Ranger's meaning, and all others fail closed. */
+final class PolicyConditionsTest {
+  private static final UserIdentity ALICE =
+      new UserIdentity("alice", "alice", Set.of("alice", "staff"), "");
+  private static final AccessContext CONTEXT = new AccessContext(ALICE, "q", "s");
+  private static final Instant EXPIRY = Instant.parse("2030-02-01T00:00:00Z");
+
+  private Instant now = EXPIRY.minusMillis(1);
+  private PolicyEngine engine;
+  private final RangerAccessControl control =
+      new RangerAccessControl(
+          () -> Optional.of(engine),
+          new DecisionSigner(new DecisionSigningKey(new byte[32]), () -> now),
+          entry -> {},
+          () -> now,
+          PolicySubqueryRules.NONE);
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '#',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      IS_IN_GROUP('staff')                                          # true
+      IS_IN_GROUP('Staff') || IS_IN_GROUP('public')                 # false
+      IS_IN_ROLE("readers") && !IS_IN_ROLE('chiefs');               # true
+      IS_IN_ANY_ROLE || IS_IN_ANY_GROUP && IS_NOT_IN_ANY_GROUP      # true
+      (IS_IN_ANY_ROLE || IS_IN_ANY_GROUP) && IS_NOT_IN_ANY_ROLE     # false
+      HAS_USER_ATTR('dept') && HAS_UG_ATTR('dept')                  # true
+      HAS_USER_ATTR('site') || HAS_UG_ATTR('site')                  # false
+      USER.dept == 'toys' && 'alice' === USER['_name']              # true
+      USER.site == '' || !(USER.site != 'x') || USER.dept == null   # false
+      GET_USER_ATTR('site') == '' && GET_UG_ATTR('dept') == 'toys'  # true
+      """)
+  void aPlainConditionDecidesInEveryKindOfItem(String script, boolean holds) {
+    enforce(everyKindOfItem(script));
+    assertThat(engine.partlyEvaluablePolicyIds()).isEmpty();
+    assertThat(readableTables(ALICE))
+        .isEqualTo(holds ? List.of("granted", "pardoned", "whole") : List.of("denied", "excepted"));
+    TablePolicy policy = control.tablePolicy(CONTEXT, "d", "t", List.of("c"));
+    assertThat(policy.rowFilter()).isEqualTo(holds ? Optional.of("c > 1") : Optional.empty());
+    assertThat(policy.masks()).isEqualTo(holds ? Map.of("c", "0") : Map.of());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"IS_IN_GROUP('staff') || run()", "TAG.level != 'high'", "HAS_TAG('PII')"})
+  void otherScriptsFailClosed(String script) {
+    assertFailsClosed(everyKindOfItem(script));
+  }
+
+  @Test
+  void similarScriptsAreNotMistakenForPlainOnes() {
+    assertThat(
+            List.of(
+                "",
+                "!USER.a == 'x'",
+                "USER.a = 'x'",
+                "USER.a == 1",
+                "USER.a",
+                "USER.a === null",
+                "USER.a == 'x' == 'y'",
+                "USER.a.length == '1'",
+                "USER.a == '\\x41'",
+                "USER.a == '",
+                "TAG._type == 'x'",
+                "IS_IN_ANY_ROLE; false",
+                "IS_IN_ANY_ROLE & IS_IN_ANY_ROLE",
+                "(IS_IN_ANY_ROLE",
+                "IS_IN_GROUP('a', 'b')",
+                "(".repeat(100_000)))
+        .allMatch(script -> ConditionExpression.parse(expression(script)).isEmpty());
+  }
+
+  @Test
+  void unknownAttributesOfUsersFailClosed() {
+    PolicySet set = everyKindOfItem("USER.dept != 'toys'");
+    assertThat(set.usesUserAttributes()).isTrue();
+    assertFailsClosed(new PolicySet(set.copy().policies(), set.roles()));
+    assertFailsClosed(
+        new PolicySet(set.copy().policies(), set.roles(), null, PolicySet.unavailableAttributes()));
+    set.policies().setServiceConfig(Map.of(PolicySet.EDITORS_ARE_USER_NAMES_KEY, "true"));
+    assertFailsClosed(set);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"IS_IN_ROLE('readers')", "!IS_IN_ROLE('readers')", "IS_IN_ANY_ROLE"})
+  void deactivatingARoleOpensNothing(String script) {
+    PolicySet set = everyKindOfItem(script);
+    assertThat(set.usesRoles()).isTrue();
+    enforce(set);
+    UserIdentity inactive = ALICE.withActiveRoles(Set.of("other"));
+    assertThat(readableTables(inactive)).isEmpty();
+    assertThat(control.tablePolicy(new AccessContext(inactive, "q", "s"), "d", "t", List.of("c")))
+        .isEqualTo(control.tablePolicy(CONTEXT, "d", "t", List.of("c")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"2030/02/01", "2030-02-01T00:00:00.000Z"})
+  void anExpiryEndsAccessAndChangesTheVersion(String date) {
+    enforce(
+        taggedTables(TestPolicies.condition("accessed-after-expiry", "yes"), date, "2030/02/31"));
+    assertThat(engine.partlyEvaluablePolicyIds()).isEmpty();
+    assertThat(control.isAllowed(CONTEXT, select("first"))).isTrue();
+    assertThat(control.isAllowed(CONTEXT, select("second"))).isFalse();
+    long version = control.policyVersion();
+    now = EXPIRY;
+    assertThat(control.isAllowed(CONTEXT, select("first"))).isFalse();
+    assertThat(control.isAllowed(CONTEXT, select("untagged"))).isTrue();
+    assertThat(control.policyVersion()).isNotEqualTo(version);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "TAG.expiry_date == 'a'",
+        "tagAttr.get('expiry_date') == 'a'",
+        "HAS_TAG_ATTR('expiry_date') && GET_TAG_ATTR('expiry_date') == 'a'"
+      })
+  void neitherACopyNorARenameLosesTheAttributesOfATag(String script) {
+    enforce(taggedTables(TestPolicies.condition("expression", script), "a", "b"));
+    assertThat(control.isAllowed(CONTEXT, select("first"))).isFalse();
+    assertThat(control.isAllowed(CONTEXT, select("second"))).isTrue();
+    assertThat(TableProtection.findLostRule(rulesOf("first"), rulesOf("second"))).isPresent();
+    assertThat(TableProtection.findLostRule(rulesOf("first"), rulesOf("twin"))).isEmpty();
+    Set<String> tags = Set.of("EXPIRES_ON");
+    TableTags none = new TableTags(Map.of());
+    assertThat(control.tagPolicies().denies(CONTEXT, select("copy"), tags)).isTrue();
+    assertThat(control.tagPolicies().missingTags(tags, column("twin"), none)).isEmpty();
+    assertThatThrownBy(() -> control.tagPolicies().missingTags(tags, column("copy"), none))
+        .hasMessageContaining("The tag EXPIRES_ON cannot be copied to d.copy");
+  }
+
+  private List<TableProtection.Rule> rulesOf(String table) {
+    return control.protectionOf(new TableObject("d", table)).rulesOf("c", Set.of());
+  }
+
+  private void assertFailsClosed(PolicySet set) {
+    enforce(set);
+    assertThat(engine.partlyEvaluablePolicyIds()).hasSize(7);
+    assertThat(readableTables(ALICE)).isEmpty();
+    TablePolicy policy = control.tablePolicy(CONTEXT, "d", "t", List.of("c"));
+    assertThat(policy.rowFilter()).contains("false");
+    assertThat(policy.masks()).containsEntry("c", "NULL");
+  }
+
+  private void enforce(PolicySet set) {
+    engine = PolicyEngine.build(set.copy(), () -> now);
+  }
+
+  private List<String> readableTables(UserIdentity user) {
+    return List.of("granted", "denied", "excepted", "pardoned", "whole").stream()
+        .filter(table -> control.decide(user, select(table)).allowed())
+        .toList();
+  }
+
+  private static AccessRequest select(String table) {
+    return new AccessRequest(AccessAction.SELECT, column(table));
+  }
+
+  private static ColumnObject column(String table) {
+    return new ColumnObject("d", table, "c");
+  }
+
+  private static PolicySet taggedTables(
+      RangerPolicyItemCondition denial, String firstValue, String secondValue) {
+    TestPolicies policies = new TestPolicies().allow("d/*/*", "alice", "select");
+    RangerPolicyItem item = TestPolicies.item("@public", "hdfs:read", "hive:select");
+    item.addCondition(denial);
+    policies.tag("d/first", "EXPIRES_ON").addDenyPolicyItem(item);
+    policies.tag("d/second", "EXPIRES_ON");
+    policies.tag("d/twin", "EXPIRES_ON");
+    PolicySet set = policies.build();
+    set.tags()
+        .getTags()
+        .forEach(
+            (id, tag) ->
+                tag.setAttributes(Map.of("expiry_date", id == 2 ? secondValue : firstValue)));
+    return set;
+  }
+
+  private static PolicySet everyKindOfItem(String script) {
+    TestPolicies policies =
+        new TestPolicies().role("readers", "alice").attribute("alice", "dept", "toys");
+    RangerPolicyItem item = TestPolicies.item("@public", "select");
+    item.addCondition(expression(script));
+    policies.add("d/granted/*").addPolicyItem(item);
+    policies.allow("d/denied/*", "alice", "select").last().addDenyPolicyItem(item);
+    policies.allow("d/excepted/*", "alice", "select").last().addAllowException(item);
+    RangerPolicy pardoned = policies.allow("d/pardoned/*", "alice", "select").last();
+    pardoned.addDenyPolicyItem(TestPolicies.item("alice", "select"));
+    pardoned.addDenyException(item);
+    policies.allow("d/whole/*", "alice", "select").last().setConditions(item.getConditions());
+    policies.rowFilterPolicy("d/t", "alice", "c > 1").addCondition(expression(script));
+    policies.mask("d/t/c", "alice", "CUSTOM", "0");
+    policies.last().getDataMaskPolicyItems().get(0).addCondition(expression(script));
+    return policies.build();
+  }
+
+  private static RangerPolicyItemCondition expression(String script) {
+    return TestPolicies.condition("_expression", script);
+  }
+}
