@@ -14,6 +14,7 @@ import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicyMacros;
 import io.nyala.security.ranger.policy.PolicySet;
 import io.nyala.security.ranger.policy.PolicyValidity;
+import io.nyala.security.ranger.policy.RestrictionPatterns;
 import io.nyala.security.ranger.policy.SystemDatabasePolicies;
 import io.nyala.security.ranger.policy.TagMatch;
 import io.nyala.spi.security.AccessAction;
@@ -177,6 +178,7 @@ final class PolicyEngine {
       policies.setPolicies(new ArrayList<>());
     }
     policies.setServiceDef(JdbcAwareUrlMatcher.replaceUrlMatcherIn(policies.getServiceDef()));
+    RestrictionPatterns.enableIn(policySet);
     PolicyHardening hardening =
         new PolicyHardening(policies.getServiceDef(), policySet.missingInputs(false));
     List<RangerPolicy> all = allPolicies(policies);

@@ -251,9 +251,7 @@ final class RangerTableProtection implements TableProtection {
 
   /** Describes whom a policy restricts, how and when. */
   private static String effectOf(RangerPolicy policy, ColumnObject column) {
-    // A name that is matched by {USER} decides to which user the policy applies. A wildcard in a
-    // row filter or mask does not protect another name, because Ranger can take it literally.
-    boolean supportsWildcards = kindOf(policy).filter(kind -> kind != Kind.DENIAL).isEmpty();
+    // A name that is matched by {USER} decides to which user the policy applies.
     Map<String, Object> namesOfUsers = new TreeMap<>(PolicyEngine.toRangerResource(column));
     namesOfUsers
         .keySet()
@@ -263,10 +261,7 @@ final class RangerTableProtection implements TableProtection {
                     .map(resource -> resource.get(level))
                     .filter(Objects::nonNull)
                     .flatMap(names -> names.getValues().stream())
-                    .noneMatch(
-                        name ->
-                            name.contains(USER)
-                                || (!supportsWildcards && TagMatch.hasWildcard(name))));
+                    .noneMatch(name -> name.contains(USER)));
     return PolicyJson.write(
         Arrays.asList(
             namesOfUsers.isEmpty() ? null : List.of(policy.getId(), namesOfUsers),

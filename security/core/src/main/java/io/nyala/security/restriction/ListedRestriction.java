@@ -45,7 +45,9 @@ public record ListedRestriction(
             .filter(
                 policy ->
                     policy.getPolicyType() == type && Boolean.TRUE.equals(policy.getIsEnabled()))
-            .sorted(Comparator.comparing(policy -> !RestrictionTarget.overrides(policy)))
+            .sorted(
+                Comparator.comparing(
+                    policy -> -Objects.requireNonNullElse(policy.getPolicyPriority(), 0)))
             .toList();
     List<ListedRestriction> rows = new ArrayList<>();
     for (RangerPolicy policy : policies) {

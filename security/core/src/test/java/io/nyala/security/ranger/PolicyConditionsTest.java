@@ -47,20 +47,20 @@ final class PolicyConditionsTest {
 
   @ParameterizedTest
   @CsvSource(
-      delimiter = '#',
+      delimiter = ':',
       quoteCharacter = '`',
       textBlock =
           """
-      IS_IN_GROUP('staff')                                          # true
-      IS_IN_GROUP('Staff') || IS_IN_GROUP('public')                 # false
-      IS_IN_ROLE("readers") && !IS_IN_ROLE('chiefs');               # true
-      IS_IN_ANY_ROLE || IS_IN_ANY_GROUP && IS_NOT_IN_ANY_GROUP      # true
-      (IS_IN_ANY_ROLE || IS_IN_ANY_GROUP) && IS_NOT_IN_ANY_ROLE     # false
-      HAS_USER_ATTR('dept') && HAS_UG_ATTR('dept')                  # true
-      HAS_USER_ATTR('site') || HAS_UG_ATTR('site')                  # false
-      USER.dept == 'toys' && 'alice' === USER['_name']              # true
-      USER.site == '' || !(USER.site != 'x') || USER.dept == null   # false
-      GET_USER_ATTR('site') == '' && GET_UG_ATTR('dept') == 'toys'  # true
+      IS_IN_GROUP('staff')                                          : true
+      IS_IN_GROUP('Staff') || IS_IN_GROUP('public')                 : false
+      IS_IN_ROLE("readers") && !IS_IN_ROLE('chiefs');               : true
+      IS_IN_ANY_ROLE || IS_IN_ANY_GROUP && IS_NOT_IN_ANY_GROUP      : true
+      (IS_IN_ANY_ROLE || IS_IN_ANY_GROUP) && IS_NOT_IN_ANY_ROLE     : false
+      HAS_USER_ATTR('dept') && HAS_UG_ATTR('dept')                  : true
+      HAS_USER_ATTR('site') || HAS_UG_ATTR('site')                  : false
+      USER.dept == 'toys' && 'alice' === USER['_name']              : true
+      USER.site == '' || !(USER.site != 'x') || USER.dept == null   : false
+      GET_USER_ATTR('site') == '' && GET_UG_ATTR('dept') == 'toys'  : true
       """)
   void aPlainConditionDecidesInEveryKindOfItem(String script, boolean holds) {
     enforce(everyKindOfItem(script));
@@ -158,6 +158,18 @@ final class PolicyConditionsTest {
     assertThat(control.tagPolicies().missingTags(tags, column("twin"), none)).isEmpty();
     assertThatThrownBy(() -> control.tagPolicies().missingTags(tags, column("copy"), none))
         .hasMessageContaining("The tag EXPIRES_ON cannot be copied to d.copy");
+  }
+
+  @Test
+  void superUsersOfTheServicePassAllRestrictionsButNotIntoSys() {
+    PolicySet set = everyKindOfItem("IS_IN_ANY_GROUP");
+    set.policies().setServiceConfig(Map.of("ranger.plugin.super.users", "alice"));
+    enforce(set);
+    assertThat(readableTables(ALICE)).hasSize(5);
+    TablePolicy policy = control.tablePolicy(CONTEXT, "d", "t", List.of("c"));
+    assertThat(policy.rowFilter()).isEmpty();
+    assertThat(policy.masks()).isEmpty();
+    assertThat(control.isVisible(CONTEXT, new TableObject("sys", "audit"))).isFalse();
   }
 
   private List<TableProtection.Rule> rulesOf(String table) {

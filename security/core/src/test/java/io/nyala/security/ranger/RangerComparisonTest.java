@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicySet;
+import io.nyala.security.ranger.policy.RestrictionPatterns;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
@@ -136,6 +137,8 @@ final class RangerComparisonTest {
       // Ranger has no script engine here, so it gets the macro's equivalent.
       PolicySet original =
           PolicyJson.read(json.replace(RandomPolicies.NAME_MACRO, "{USER}"), PolicySet.class);
+      // Without this, the effect of a wildcard in a mask depends on the order of loading.
+      RestrictionPatterns.enableIn(original);
       Properties properties = new Properties();
       for (String part : List.of("policy.refresher", "tag.retriever", "userstore.retriever")) {
         properties.setProperty("ranger.plugin.hive.policyengine.option.disable." + part, "true");

@@ -160,17 +160,37 @@ class RangerTrapsTest {
   }
 
   @Test
-  void aWildcardInARowFilterDoesNotProtectANewName() {
+  void aWildcardInARowFilterProtectsANewName() {
     TestPolicies policies = new TestPolicies().rowFilter("sales/flights", "alice", "id > 1");
     policies.last().getResources().get("table").setValues(List.of("flights", "old_*"));
     RangerAccessControl control = control(policies);
     assertThat(control.tablePolicy(context("alice"), "sales", "old_1", List.of()).rowFilter())
-        .isEmpty();
+        .contains("id > 1");
     assertThat(
             TableProtection.findLostRule(
                 control.protectionOf(FLIGHTS).rulesOf("id", Set.of()),
                 control.protectionOf(new TableObject("sales", "old_1")).rulesOf("id", Set.of())))
-        .isPresent();
+        .isEmpty();
+  }
+
+  @Test
+  void aMaskOnAPatternAppliesAndWeakensNoOtherPolicy() {
+    TestPolicies policies =
+        new TestPolicies()
+            .mask("sales/f*/cost", "alice", "CUSTOM", "1")
+            .mask("sales/fares/cost", "alice", "CUSTOM", "2")
+            .allow("sales/*/*", "bob", "select")
+            .deny("sales/f*/*", "bob", "select");
+    RangerAccessControl control = control(policies);
+    Map.of("f", "1", "flights", "1", "fares", "2")
+        .forEach(
+            (table, mask) ->
+                assertThat(
+                        control
+                            .tablePolicy(context("alice"), "sales", table, List.of("cost"))
+                            .masks())
+                    .containsEntry("cost", mask));
+    assertThat(selects(policies, "bob", FLIGHTS)).isFalse();
   }
 
   @Test

@@ -69,11 +69,7 @@ public final class PolicyHardening {
    */
   public static final int REPLACED_RESTRICTION_PRIORITY = RangerPolicy.POLICY_PRIORITY_OVERRIDE + 1;
 
-  /**
-   * Means the same as one asterisk. Ranger's engine shares one matcher between all policies with
-   * equal names, and the matcher of a row filter or mask takes wildcards literally.
-   */
-  private static final String ANY_NAME = "**";
+  private static final String ANY_NAME = "*";
 
   private static final String ANY_ADDRESS = "*";
   private static final String OWNER_PLACEHOLDER = "{OWNER}";
@@ -213,7 +209,7 @@ public final class PolicyHardening {
     return PolicyMacros.containsMacro(name) || name.contains(OWNER_PLACEHOLDER);
   }
 
-  private static boolean hasFilterOrMask(RangerPolicy policy) {
+  static boolean hasFilterOrMask(RangerPolicy policy) {
     return !policy.getRowFilterPolicyItems().isEmpty()
         || !policy.getDataMaskPolicyItems().isEmpty();
   }
@@ -269,7 +265,6 @@ public final class PolicyHardening {
           List<String> values =
               names.getValues().stream()
                   .map(name -> PolicyMacros.toWildcardPattern(name).replace(OWNER_PLACEHOLDER, "*"))
-                  .map(pattern -> pattern.replace("*", ANY_NAME))
                   .toList();
           return new RangerPolicyResource(
               new ArrayList<>(values), isExcludes, names.getIsRecursive());
