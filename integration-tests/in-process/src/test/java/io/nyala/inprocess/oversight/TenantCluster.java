@@ -92,6 +92,7 @@ import io.nyala.spi.cost.IoCounters;
 import io.nyala.spi.cost.NameNodeBudgets;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.tenant.StorageUsage;
+import io.nyala.spi.tenant.StorageUsage.Sample;
 import io.nyala.storage.CoordinatorStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -146,8 +147,12 @@ final class TenantCluster implements AutoCloseable {
   }
 
   TenantCluster(Path directory, String... storedPolicies) throws Exception {
+    this(directory, false, storedPolicies);
+  }
+
+  TenantCluster(Path directory, boolean withRanger, String... storedPolicies) throws Exception {
     this.directory = directory;
-    policies = new PolicyServices(directory, List.of(storedPolicies));
+    policies = new PolicyServices(directory, List.of(storedPolicies), Map.of(), withRanger);
     server = LocalServer.withSettings(directory.resolve("server"), Map.of());
     PolicyEnforcement enforcement = policies.enforcement();
     CoordinatorStorage storage = server.storage();

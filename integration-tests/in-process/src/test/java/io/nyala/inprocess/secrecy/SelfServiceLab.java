@@ -27,12 +27,21 @@ final class SelfServiceLab implements AutoCloseable {
   private final Map<String, KerberosLogin> logins = new ConcurrentHashMap<>();
 
   SelfServiceLab(Path directory) throws Exception {
+    this(directory, false);
+  }
+
+  SelfServiceLab(Path directory, boolean withRanger) throws Exception {
     services =
         new PolicyServices(
             Files.createDirectory(directory.resolve("policies")),
             List.of(),
             // Each test of a statement and each saved policy waits for the coordinator's next poll.
-            Map.of("nyala.policy.poll.interval", "100", "nyala.policy.lookup.tables", "hr.codes"));
+            Map.of(
+                "nyala.policy.poll.interval",
+                "100",
+                "nyala.policy.lookup.tables",
+                withRanger ? "sales.nested,sales.rowed" : "hr.codes"),
+            withRanger);
     server =
         new LocalServer(
             Files.createDirectory(directory.resolve("server")),

@@ -248,13 +248,15 @@ public final class TableExpander {
           "A row filter or mask is not permitted to read the table "
               + table.name()
               + (editor.isEmpty()
-                  ? ", because the last editor of the policy is unknown. Save the policy again, so that its editor is recorded"
+                  ? ", because the last editor of the policy is unknown. Add the table to nyala.policy.lookup.tables, which a Ranger Admin always requires. With the policy admin, you can instead save the policy again"
                   : ", because the last editor of the policy, "
                       + editor
                       + ", may not read all rows and columns of that table. Grant "
                       + editor
                       + " SELECT on the table")
-              + (isDelegated ? "" : ", or add the table to nyala.policy.lookup.tables"));
+              + (isDelegated || editor.isEmpty()
+                  ? ""
+                  : ", or add the table to nyala.policy.lookup.tables"));
     }
   }
 
