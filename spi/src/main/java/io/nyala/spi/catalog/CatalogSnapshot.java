@@ -185,4 +185,9 @@ public interface CatalogSnapshot {
         ErrorCode.NOT_SUPPORTED,
         "The Iceberg table " + table.name() + " cannot be written by this statement");
   }
+
+  /** Returns the earlier names of a table's columns. */
+  default ColumnHistory columnHistory(TableSnapshot table) {
+    return ColumnHistory.ofPositions(table);
+  }
 }

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Reads and writes the classification tags for tag-based policies. The tags are stored in the
@@ -46,6 +47,15 @@ public record TableTags(Map<String, String> parameters) {
    */
   public boolean hasParameterForColumn(String column) {
     return parameters.keySet().stream().anyMatch(parameterNameForColumn(column)::equalsIgnoreCase);
+  }
+
+  /** Returns the names of the columns that have a parameter, whether or not the table has them. */
+  public Set<String> taggedColumns() {
+    int prefixLength = TABLE_TAGS_PARAMETER.length() + 1;
+    return parameters.keySet().stream()
+        .filter(key -> isTagParameter(key) && key.length() > prefixLength)
+        .map(key -> key.substring(prefixLength).toLowerCase(Locale.ROOT))
+        .collect(Collectors.toSet());
   }
 
   /** Returns the tags of the table itself. */

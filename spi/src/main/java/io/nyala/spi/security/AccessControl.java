@@ -138,4 +138,12 @@ public interface AccessControl {
   default TableProtection protectionOf(SecurableObject.TableObject table) {
     return TableProtection.NONE;
   }
+
+  /**
+   * Returns the columns that a mask, denial, exclusion or imported tag expects in a table, but that
+   * the table lacks. Writes no audit record.
+   */
+  default Set<String> missingColumns(SecurableObject.TableObject table, Set<String> present) {
+    return Set.of();
+  }
 }

@@ -524,6 +524,23 @@ final class DeltaTablesTest {
   }
 
   @Test
+  void aRenameInSparkClosesTheTableUntilThePolicyFollows() {
+    for (LocalServer.Client ann :
+        List.of(
+            annOn("mapped", policies -> policies.mask("ann", "default.mapped", "secret", "'x'")),
+            annOn(
+                "mapped",
+                policies -> policies.rowFilter("ann", "default.mapped", "secret is null")))) {
+      assertThat(ann.ask("select * from mapped").error()).contains("was renamed");
+    }
+    LocalServer.Client ann =
+        annOn("by_id", policies -> policies.denyColumn("ann", "default/by_id/b"));
+    assertThat(ann.ask("select a from by_id").error()).contains("was renamed");
+    lab.run("alter table by_id set tblproperties ('nyala.policy.columns' = 'a,m,p')");
+    assertThat(ann.ask("select a from by_id").error()).isEmpty();
+  }
+
+  @Test
   void policiesApplyToAllVersions() {
     LocalServer.Client ann =
         annOn(

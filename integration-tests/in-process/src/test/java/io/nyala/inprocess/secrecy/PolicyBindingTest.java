@@ -36,7 +36,7 @@ final class PolicyBindingTest {
    * Returns a policy as JSON. The resource is {@code database/table/column}, with commas between
    * names.
    */
-  private static String policy(int type, String resource, String list, String... items) {
+  static String policy(int type, String resource, String list, String... items) {
     List<String> levels = new ArrayList<>();
     for (String names : resource.split("/", -1)) {
       levels.add(
@@ -50,23 +50,23 @@ final class PolicyBindingTest {
         .replace('\'', '"');
   }
 
-  private static String mask(String resource, String... items) {
+  static String mask(String resource, String... items) {
     return policy(1, resource, "dataMaskPolicyItems", items);
   }
 
-  private static String filter(String resource, String... items) {
+  static String filter(String resource, String... items) {
     return policy(2, resource, "rowFilterPolicyItems", items);
   }
 
-  private static String denial(String resource, String user) {
+  static String denial(String resource, String user) {
     return policy(0, resource, "denyPolicyItems", "{'users':['%s'],%s}".formatted(user, SELECT));
   }
 
-  private static String maskItem(String user, String type) {
+  static String maskItem(String user, String type) {
     return "{'users':['%s'],%s,'dataMaskInfo':{'dataMaskType':'%s'}}".formatted(user, SELECT, type);
   }
 
-  private static String filterItem(String user, String condition) {
+  static String filterItem(String user, String condition) {
     return "{'users':['%s'],%s,'rowFilterInfo':{'filterExpr':'%s'}}"
         .formatted(user, SELECT, condition);
   }

@@ -22,7 +22,7 @@ final class SelfServiceLab implements AutoCloseable {
   static final String API = "/service/public/v2/api";
 
   final PolicyServices services;
-  private final LocalServer server;
+  final LocalServer server;
   private final QueryDriver driver;
   private final Map<String, KerberosLogin> logins = new ConcurrentHashMap<>();
 

@@ -65,6 +65,7 @@ final class PolicyEngine {
   private static final String NO_ROLE = " ";
 
   private final PolicySet policySet;
+  private final ExpectedColumns expectedColumns;
   private final RangerBasePlugin rangerEngine;
   private final RangerSecurityZoneMatcher zones;
 
@@ -124,6 +125,7 @@ final class PolicyEngine {
             : new DecisionCache(needsClientAddress, () -> validity.lastExpiryAt(clock.millis()));
     this.partlyEvaluablePolicyIds = List.copyOf(partlyEvaluablePolicyIds);
     this.policySet = policySet;
+    this.expectedColumns = new ExpectedColumns(policySet);
     this.lastEditorsByPolicyId = policySet.lastEditorsByPolicyId();
     for (RangerPolicy policy : policySet.resourcePolicies()) {
       DelegatedAuthors.authorOfDelegatedRules(policy)
@@ -330,6 +332,10 @@ final class PolicyEngine {
     properties.setProperty(option + "userstore.retriever", "true");
     properties.setProperty("xasecure.audit.is.enabled", "false");
     return new RangerPluginConfig(SERVICE_TYPE, serviceName, "nyala", properties);
+  }
+
+  ExpectedColumns expectedColumns() {
+    return expectedColumns;
   }
 
   PolicySet policySet() {

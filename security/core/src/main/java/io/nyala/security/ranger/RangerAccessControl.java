@@ -315,6 +315,14 @@ public final class RangerAccessControl implements AccessControl {
   }
 
   @Override
+  public Set<String> missingColumns(TableObject table, Set<String> present) {
+    return policies
+        .current()
+        .map(engine -> engine.expectedColumns().missingIn(table, present))
+        .orElse(Set.of());
+  }
+
+  @Override
   public List<Long> policiesNaming(String database) {
     return policies.current().stream()
         .flatMap(engine -> engine.policySet().resourcePolicies().stream())

@@ -61,6 +61,11 @@ public interface AccessControlWrapper extends AccessControl {
   }
 
   @Override
+  default Set<String> missingColumns(TableObject table, Set<String> present) {
+    return delegate().missingColumns(table, present);
+  }
+
+  @Override
   default long policyVersion() {
     return delegate().policyVersion();
   }

@@ -2,7 +2,7 @@ package io.nyala.server.ddl;
 
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.ranger.AdministeredPolicies;
-import io.nyala.server.access.TaggedAccess;
+import io.nyala.server.access.RenameAwareAccess;
 import io.nyala.server.ddl.task.TextRows;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.StatementContext;
@@ -44,7 +44,7 @@ final class AccessReport {
     this.columns = table.allColumns().stream().map(Column::name).toList();
     AccessContext context = new AccessContext(inspection.identityOf(user), "", "");
     this.subject = table.owner().equals(user) ? context.asTableOwner() : context;
-    this.simulation = new TaggedAccess(inspection.simulate(records::add), caller.snapshot()::table);
+    this.simulation = new RenameAwareAccess(inspection.simulate(records::add), caller.snapshot());
     this.isReadable = inspection.expandableBy(caller.access().identity(), this.table);
   }
 
@@ -104,7 +104,7 @@ final class AccessReport {
   }
 
   private void addText(TextRows rows, String access, String column, String text, long policyId) {
-    boolean isShown = isReadable.test(policyId);
+    boolean isShown = text.equals(TablePolicy.RENAME_FILTER) || isReadable.test(policyId);
     rows.add(
         access, column, isShown ? text : AdministeredPolicies.HIDDEN_TEXT, Long.toString(policyId));
   }

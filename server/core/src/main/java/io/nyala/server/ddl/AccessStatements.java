@@ -53,6 +53,7 @@ import io.nyala.spi.security.TagPolicies;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.local.LocalDirectories;
+import io.nyala.storage.metastore.edit.TableEditor;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -144,8 +145,9 @@ public final class AccessStatements {
   }
 
   /** Registers the statements about masks and row filters, and SHOW ACCESS. */
-  void addRestrictionsTo(StatementRegistry table, ExpressionChecks expressions) {
-    new RestrictionStatements(privilegeStore, this, expressions).addTo(table);
+  void addRestrictionsTo(
+      StatementRegistry table, ExpressionChecks expressions, TableEditor tables) {
+    new RestrictionStatements(privilegeStore, this, expressions, tables).addTo(table);
   }
 
   private void registerRoleStatements(Section section) {

@@ -25,6 +25,7 @@ import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.storage.metastore.edit.CatalogEditor;
+import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.service.CatalogEditors;
 import io.nyala.storage.service.CommitServices;
 import io.nyala.storage.service.FileServices;
@@ -44,6 +45,7 @@ public final class CatalogStatements {
   private final TableChangeCompiler changeCompiler;
   private final AccessStatements accessStatements;
   private final BiPredicate<String, SecurableObject> owns;
+  private final TableEditor tableEditor;
   private final SessionStatements sessionStatements;
   private final InspectionStatements inspectionStatements;
   private final FunctionStatements functionStatements;
@@ -84,6 +86,7 @@ public final class CatalogStatements {
                 : object instanceof DatabaseObject database
                     && catalog.metastore().owners().ownsDatabase(user, database.database());
     CatalogEditor editor = editors.catalogEditor();
+    this.tableEditor = editors.tableEditor();
     ResourceAccess resources = new ResourceAccess(fileServices);
     SiteDefaults defaults = new SiteDefaults(fileServices.hdfs().configuration()::get);
     this.sessionStatements =
@@ -179,7 +182,7 @@ public final class CatalogStatements {
     functionStatements.addTo(table, expressions);
     inspectionStatements.addTo(table);
     accessStatements.addTo(table, owns);
-    accessStatements.addRestrictionsTo(table, expressions);
+    accessStatements.addRestrictionsTo(table, expressions, tableEditor);
     sessionStatements.addTo(table);
     impalaStatements.addTo(table);
   }

@@ -18,6 +18,7 @@ import io.nyala.security.restriction.ListedRestriction;
 import io.nyala.security.restriction.RestrictionEditor;
 import io.nyala.security.restriction.RestrictionRule;
 import io.nyala.security.restriction.RestrictionTarget;
+import io.nyala.server.access.ColumnRenames;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.ExpressionChecks;
 import io.nyala.server.ddl.task.TextRows;
@@ -27,6 +28,7 @@ import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -34,6 +36,7 @@ import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
+import io.nyala.storage.metastore.edit.TableEditor;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +47,10 @@ import java.util.Optional;
  * because only the policy admin knows who administers policies.
  */
 record RestrictionStatements(
-    PrivilegeStore store, AccessStatements grants, ExpressionChecks expressions) {
+    PrivilegeStore store,
+    AccessStatements grants,
+    ExpressionChecks expressions,
+    TableEditor tables) {
   void addTo(StatementRegistry table) {
     Section section = table.section(RIGHTS);
     section
@@ -144,7 +150,26 @@ record RestrictionStatements(
           .put(rules, create.replaces())
           .forEach(scope.listener()::warn);
       column.flatMap(rule::warningFor).ifPresent(scope.listener()::warn);
+      recordColumns(scope, table);
     };
+  }
+
+  /** Lets later queries notice that another engine has exchanged the names of columns. */
+  private void recordColumns(StatementScope scope, TableSnapshot table) {
+    if (!ColumnRenames.mayRecord(scope.context().accessControl(), table, table.columns())) {
+      return;
+    }
+    try {
+      tables.recordPolicyColumns(table.name(), scope.context().user(), table.columns());
+    } catch (NyalaException e) {
+      scope
+          .listener()
+          .warn(
+              "The rule is stored, but the columns of "
+                  + table.name()
+                  + " could not be recorded. List them in the table property "
+                  + ColumnHistory.PROPERTY);
+    }
   }
 
   private static Column columnOf(TableSnapshot table, Identifier written) {

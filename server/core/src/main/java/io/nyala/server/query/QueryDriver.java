@@ -19,6 +19,7 @@ import io.nyala.security.audit.StatementRecording;
 import io.nyala.server.access.ExemptTablesAccess;
 import io.nyala.server.access.OwnRowsAccess;
 import io.nyala.server.access.RemoteTableAccess;
+import io.nyala.server.access.RenameAwareAccess;
 import io.nyala.server.access.RestrictionReportingAccess;
 import io.nyala.server.access.TableReportingAccess;
 import io.nyala.server.access.TaggedAccess;
@@ -445,7 +446,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
             new TableReportingAccess(
                 new ExemptTablesAccess(
                     new RestrictionReportingAccess(
-                        new TaggedAccess(accessControl, snapshot::table),
+                        new RenameAwareAccess(accessControl, snapshot),
                         meter,
                         (table, columns) ->
                             protectedTables.contains(table, columns)

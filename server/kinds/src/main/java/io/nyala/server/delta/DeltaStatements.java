@@ -13,6 +13,7 @@ import io.nyala.server.ddl.inspect.CreateTableText;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.KindHandlers;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
 import io.nyala.storage.table.TableFormats;
@@ -53,7 +54,9 @@ public final class DeltaStatements {
   /** Spark reads all other properties from the log. */
   private static void requireOutsideLog(TableSnapshot table, Collection<String> keys) {
     for (String key : keys) {
-      if (!TableTags.isTagParameter(key) && !DROP_PROPERTIES.contains(key)) {
+      if (!TableTags.isTagParameter(key)
+          && !key.equals(ColumnHistory.PROPERTY)
+          && !DROP_PROPERTIES.contains(key)) {
         throw table.unsupported("Changing the property '" + key + "'");
       }
     }

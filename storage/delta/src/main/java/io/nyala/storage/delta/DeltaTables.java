@@ -157,7 +157,7 @@ final class DeltaTables {
         });
   }
 
-  private static long earliestNumber(DeltaDirectory directory, Engine engine) {
+  static long earliestNumber(DeltaDirectory directory, Engine engine) {
     return DeltaHistoryManager.getEarliestRecreatableCommit(
         engine, new Path(directory.logDirectory()), Optional.empty());
   }

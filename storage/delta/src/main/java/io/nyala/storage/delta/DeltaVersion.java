@@ -66,6 +66,10 @@ final class DeltaVersion {
   private final long definitionBytes;
   private final ReentrantLock loadLock = new ReentrantLock();
   private volatile @Nullable FileIndex index;
+  private final boolean mapsColumns;
+
+  /** Can be those of an earlier version, until {@link #names} is called. */
+  private volatile LoggedNames names = LoggedNames.NONE;
 
   /** Null if the index is loaded, or needs a replay. */
   private volatile @Nullable IndexUpdate update;
@@ -93,6 +97,11 @@ final class DeltaVersion {
     this.segment = snapshot.getLogSegment();
     this.schema = DeltaSchema.of(metadata, snapshot.getPartitionColumnNames(), directory);
     this.tableId = metadata.getId();
+    this.mapsColumns =
+        !metadata
+            .getConfiguration()
+            .getOrDefault("delta.columnMapping.mode", "none")
+            .equalsIgnoreCase("none");
     this.serialNumber = serialNumber;
     this.definitionBytes =
         4L * metadata.getSchemaString().length()
@@ -105,6 +114,16 @@ final class DeltaVersion {
 
   DeltaSchema schema() {
     return schema;
+  }
+
+  /** Returns the names up to this version. Without column mapping, the log tells no renames. */
+  LoggedNames names() {
+    LoggedNames known = names;
+    if (mapsColumns && known.version() != number()) {
+      known = known.extendTo(this);
+      names = known;
+    }
+    return known;
   }
 
   long number() {
@@ -154,6 +173,9 @@ final class DeltaVersion {
    * @param log has the listing in which this version was found
    */
   void continueFrom(DeltaVersion earlier, LogFiles log) {
+    if (mapsColumns && tableId.equals(earlier.tableId) && number() > earlier.number()) {
+      names = earlier.names;
+    }
     FileStatus start = log.listedCommit(earlier.number());
     // The order matters: a concurrent query sets the index before it clears the update.
     IndexUpdate pending = earlier.update;

@@ -1,5 +1,6 @@
 package io.nyala.storage.delta;
 
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableStatistics;
@@ -139,6 +140,16 @@ final class PinnedDeltaTables implements PinnedTables {
           "Table " + table.name() + " has changed since the query was planned; try again");
     }
     return version;
+  }
+
+  @Override
+  public ColumnHistory columnHistory(TableSnapshot table) {
+    Pinned latest = latestByTable.get(table.name());
+    if (latest == null) {
+      return ColumnHistory.ofPositions(table);
+    }
+    LoggedNames names = latest.version().names();
+    return ColumnHistory.of(names.schemas(), names.present(), table.parameters());
   }
 
   @Override

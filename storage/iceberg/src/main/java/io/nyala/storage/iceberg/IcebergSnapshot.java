@@ -1,6 +1,7 @@
 package io.nyala.storage.iceberg;
 
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.IcebergLayout;
 import io.nyala.spi.catalog.InsertRules;
 import io.nyala.spi.catalog.PartitionTransform;
@@ -236,6 +237,13 @@ public final class IcebergSnapshot {
     Map<String, String> defaults = new HashMap<>(rules.defaults());
     defaults.putAll(WriteDefaults.writeDefaultsAsSql(schema));
     return new InsertRules(rules.notNullColumns(), defaults, rules.checks());
+  }
+
+  public ColumnHistory columnHistory() {
+    return ColumnHistory.of(
+        metadata.schemas().stream().map(Schema::idToName).toList(),
+        metadata.schema().idToName(),
+        metadata.properties());
   }
 
   MetadataKey metadataKey() {

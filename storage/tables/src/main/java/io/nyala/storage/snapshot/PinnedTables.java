@@ -1,5 +1,6 @@
 package io.nyala.storage.snapshot;
 
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.IcebergLayout;
 import io.nyala.spi.catalog.InsertRules;
@@ -39,6 +40,11 @@ public interface PinnedTables {
   /** Returns the statistics that the format keeps; empty if those of the metastore apply. */
   default Optional<TableStatistics> statistics(TableSnapshot table) {
     return Optional.empty();
+  }
+
+  /** Returns the earlier names of the columns of {@link #currentDefinition}. */
+  default ColumnHistory columnHistory(TableSnapshot table) {
+    return ColumnHistory.ofPositions(table);
   }
 
   /** See {@link QuerySnapshot#readWarning}. */

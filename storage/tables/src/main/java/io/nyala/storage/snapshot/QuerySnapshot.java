@@ -3,6 +3,7 @@ package io.nyala.storage.snapshot;
 import static java.util.Objects.requireNonNull;
 
 import io.nyala.spi.catalog.CatalogSnapshot;
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.IcebergLayout;
 import io.nyala.spi.catalog.InsertRules;
@@ -283,6 +284,11 @@ public final class QuerySnapshot implements CatalogSnapshot {
   public Optional<String> readAvroSchema(TableName table, String url) {
     return avroSchemasByUrl.computeIfAbsent(
         url, key -> catalog.metastore().avroSchemaFiles().read(url, hdfsUser(table)));
+  }
+
+  @Override
+  public ColumnHistory columnHistory(TableSnapshot table) {
+    return pinnedKindOf(table).columnHistory(table);
   }
 
   @Override

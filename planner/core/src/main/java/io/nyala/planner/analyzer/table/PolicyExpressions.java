@@ -10,6 +10,7 @@ import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.authorization.AccessTracker;
 import io.nyala.planner.authorization.TableUse;
 import io.nyala.planner.parser.SqlExpression;
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -85,12 +86,22 @@ final class PolicyExpressions {
     if (policy.rowFilter().isEmpty()) {
       return rows;
     }
+    if (policy.rowFilter().get().equals(TablePolicy.RENAME_FILTER)) {
+      throw HiveErrors.accessDenied(
+          analysisContext.plannerContext().accessContext().identity().user(),
+          HiveErrors.missingPrivilegeText("SELECT", table.database() + "/" + table.table())
+              + ": a protected column was renamed or is missing. Ask the table's administrator to move its policies and tags to the new name. If they are right, the administrator lists the present columns in the table property "
+              + ColumnHistory.PROPERTY);
+    }
     Scope scope = new Scope(rows, fields, null);
     RexNode condition =
         analyzePart(
             TablePolicy.ROW_FILTER_KEY,
             scope,
-            analyzer -> analyzer.analyzeCondition(parse(policy.rowFilter().get())));
+            analyzer ->
+                analyzer
+                    .analyzeCondition(parse(policy.rowFilter().get()))
+                    .accept(new CapturedNames()));
     return LogicalFilter.create(rows, condition, ImmutableSet.copyOf(scope.correlationVariables()));
   }
 

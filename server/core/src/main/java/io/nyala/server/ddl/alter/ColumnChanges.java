@@ -7,6 +7,7 @@ import io.nyala.planner.parser.AlterStatement.UpdateColumns;
 import io.nyala.planner.parser.DefinitionStatement.ColumnDefinition;
 import io.nyala.planner.parser.DefinitionStatement.TableConstraint;
 import io.nyala.planner.parser.Statement.PartitionKey;
+import io.nyala.server.access.ColumnRenames;
 import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.table.AvroSchemaColumns;
 import io.nyala.server.ddl.table.ConstraintStatements;
@@ -111,7 +112,7 @@ public final class ColumnChanges {
         () ->
             setColumns(
                 editor.withoutTypeComparison(),
-                context.user(),
+                context,
                 table,
                 new NewColumns(columns, replace.cascade(), Optional.empty(), true)));
   }
@@ -122,7 +123,12 @@ public final class ColumnChanges {
       Optional<Constraint> constraint,
       boolean isSingleColumn) {}
 
-  private void setColumns(TableEditor writer, String user, TableSnapshot table, NewColumns change) {
+  private void setColumns(
+      TableEditor writer, StatementContext context, TableSnapshot table, NewColumns change) {
+    String user = context.user();
+    boolean records =
+        ColumnRenames.needsRecord(context.accessControl(), table, change.columns())
+            && ColumnRenames.mayRecord(context.accessControl(), table, change.columns());
     TableName name = table.name();
     catalog.runWithTableUpdateLock(
         name,
@@ -141,10 +147,12 @@ public final class ColumnChanges {
                       ? catalog.partitionNames(name)
                       : List.of());
           transfer.apply(
-              () -> writer.setColumns(name, user, change.columns(), change.cascade()),
+              () -> writer.setColumns(name, user, change.columns(), change.cascade(), records),
               () -> {
                 revertPartitions.run();
-                editor.withoutTypeComparison().setColumns(name, user, table.columns(), false);
+                editor
+                    .withoutTypeComparison()
+                    .setColumns(name, user, table.columns(), false, records);
               });
         });
   }
@@ -359,7 +367,7 @@ public final class ColumnChanges {
           editor.addColumnTags(table.name(), context.user(), tags);
           setColumns(
               editor,
-              context.user(),
+              context,
               table,
               new NewColumns(columns, cascade, constraint, single.isPresent()));
         });

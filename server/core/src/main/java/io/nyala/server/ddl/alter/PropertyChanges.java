@@ -12,6 +12,7 @@ import io.nyala.server.ddl.table.TransactionalTypeChooser;
 import io.nyala.server.ddl.task.TableChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -55,6 +56,7 @@ public final class PropertyChanges {
         .anyMatch(
             key ->
                 TableTags.isTagParameter(key)
+                    || key.equals(ColumnHistory.PROPERTY)
                     || SparkProperties.definesTable(key)
                     || ReadAffectingParameters.affectsReadingOfFiles(key))) {
       context.requireOnAllColumns(AccessAction.SELECT, table);

@@ -1,5 +1,6 @@
 package io.nyala.storage.iceberg.table;
 
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.IcebergLayout;
 import io.nyala.spi.catalog.InsertRules;
 import io.nyala.spi.catalog.PartitionSnapshot;
@@ -201,6 +202,12 @@ public final class IcebergStates implements PinnedTables {
   public Optional<TableStatistics> statistics(TableSnapshot table) {
     IcebergSnapshot state = icebergSnapshots.get(new StateKey(table.name(), table.snapshotId()));
     return Optional.of(state == null ? TableStatistics.UNKNOWN : IcebergStatistics.read(state));
+  }
+
+  @Override
+  public ColumnHistory columnHistory(TableSnapshot table) {
+    IcebergSnapshot state = icebergSnapshots.get(new StateKey(table.name(), table.snapshotId()));
+    return state == null ? ColumnHistory.ofPositions(table) : state.columnHistory();
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.nyala.storage.metastore.edit;
 import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
 
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.SparkProperties;
@@ -150,6 +151,20 @@ public final class TableEditor {
         stored -> stored.setParameters(withChanges(stored.getParameters(), changes)));
   }
 
+  /** Stores the columns for which the policies were written; see {@link ColumnHistory#PROPERTY}. */
+  public void recordPolicyColumns(TableName name, String user, List<Column> columns) {
+    catalog.runWithTableUpdateLock(
+        name,
+        () ->
+            loadAndAlter(
+                name,
+                user,
+                false,
+                table ->
+                    table.putToParameters(ColumnHistory.PROPERTY, ColumnHistory.listOf(columns)),
+                (before, after) -> ChangeStep.REPEATABLE));
+  }
+
   /**
    * Adds security tags, the labels of columns that access policies refer to, to the table's current
    * parameters. Tags that other statements added concurrently are kept.
@@ -231,11 +246,20 @@ public final class TableEditor {
    *     its own column list
    */
   public void setColumns(TableName name, String user, List<Column> columns, boolean cascade) {
+    setColumns(name, user, columns, cascade, false);
+  }
+
+  /** Sets the columns, and can do {@link #recordPolicyColumns} in the same change. */
+  public void setColumns(
+      TableName name, String user, List<Column> columns, boolean cascade, boolean records) {
     alterTable(
         name,
         user,
         cascade,
         table -> {
+          if (records) {
+            table.putToParameters(ColumnHistory.PROPERTY, ColumnHistory.listOf(columns));
+          }
           List<String> before = bucketColumnLayout(table.getSd());
           if (table.isSetParameters() && table.getParameters().containsKey(SortProperty.COLUMNS)) {
             table.putToParameters(
