@@ -92,6 +92,7 @@ final class PolicyBindingTest {
         filter("default/filtered_avro", filterItem("bob", "length(name) < 2")),
         filter("default/filtered_parts", filterItem("bob", "p = 1")),
         denial("default/denied/ssn", "bob"),
+        denial("default/secret_keys/p", "ann"),
         mask("default/moving,moved/ssn,tax_id", maskItem("bob", "MASK_NULL")),
         filter("default/moving,moved,exempt", filterItem("bob", "id = 1")),
         filter("default/exempt", filterItem("bob", "id > 0"))
@@ -364,5 +365,19 @@ final class PolicyBindingTest {
     create("blind", "");
     assertThat(owner.ask("select ssn from blind").error()).contains("Permission denied");
     assertThat(rows(reader, "blind")).isEqualTo("[[1, a, x], [2, b, y]]");
+  }
+
+  @Test
+  void changesDoNotRevealADeniedPartitionColumn() {
+    run(
+        "create table secret_keys (id int) partitioned by (p int)",
+        "insert into secret_keys values (1, 2)");
+    for (String sql :
+        List.of(
+            "alter table secret_keys drop partition (p < 5)",
+            "truncate table secret_keys partition (p = 2)",
+            "insert overwrite table secret_keys partition (p = 2) select 3")) {
+      assertThat(owner.ask(sql).error()).as(sql).contains("denies a partition column");
+    }
   }
 }

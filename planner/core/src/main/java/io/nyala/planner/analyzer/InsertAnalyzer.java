@@ -10,6 +10,7 @@ import io.nyala.planner.analyzer.table.TableExpander;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.authorization.ColumnUse;
 import io.nyala.planner.context.ParameterTypes;
+import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.logical.IndexedList;
 import io.nyala.planner.logical.Projection;
 import io.nyala.planner.parser.Identifier;
@@ -28,6 +29,7 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.security.AccessAction;
+import io.nyala.spi.security.DeniedPartitions;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
@@ -171,6 +173,10 @@ final class InsertAnalyzer {
           ErrorCode.WRITE_TO_VIEW, "A view cannot be used as target table for LOAD or INSERT");
     }
     analysisContext.accessTracker().requireNoRowFilterOrMask(table, AccessAction.UPDATE);
+    if (insert.overwrite()) {
+      PlannerContext context = analysisContext.plannerContext();
+      DeniedPartitions.requireChangeable(context.accessControl(), context.accessContext(), table);
+    }
 
     analysisContext.plannerContext().catalog().requireWritable(table);
     Optional<Query.VersionSelector> branch =

@@ -16,6 +16,7 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessRequest;
+import io.nyala.spi.security.DeniedPartitions;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
@@ -548,6 +549,9 @@ public record StatementContext(
           user(),
           HiveErrors.missingPrivilegeText(
               action, table.name().database() + "/" + table.name().table()));
+    }
+    if (action != AccessAction.SELECT) {
+      DeniedPartitions.requireChangeable(accessControl, access, table);
     }
   }
 

@@ -1,0 +1,39 @@
+package io.nyala.spi.security;
+
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.security.SecurableObject.ColumnObject;
+import java.util.function.Function;
+
+/**
+ * Keeps changes of partitions from revealing a denied partition column. A user who reads other
+ * columns would learn its values from the rows that vanish.
+ */
+public final class DeniedPartitions {
+  private DeniedPartitions() {}
+
+  /**
+   * Throws ACCESS_DENIED if a policy denies a partition column to a user who reads another column.
+   */
+  public static void requireChangeable(
+      AccessControl policies, AccessContext user, TableSnapshot table) {
+    Function<Column, AccessRequest> select =
+        column ->
+            new AccessRequest(
+                AccessAction.SELECT,
+                new ColumnObject(table.name().database(), table.name().table(), column.name()));
+    if (table.partitionColumns().stream()
+            .map(select)
+            .anyMatch(key -> policies.isDeniedByPolicy(user, key))
+        && table.allColumns().stream()
+            .map(select)
+            .anyMatch(other -> policies.isAllowed(user, other))) {
+      throw HiveErrors.accessDenied(
+          user.identity().user(),
+          "may not change ["
+              + table.name()
+              + "] in this way: a policy denies a partition column. Use INSERT INTO, or ask for SELECT on that column");
+    }
+  }
+}
