@@ -190,4 +190,14 @@ final class SettingsUnderPoliciesTest {
           .contains("cannot be evaluated");
     }
   }
+
+  @Test
+  void anErrorInARuleTellsNoLengthOfAValue() {
+    Client reader =
+        server.client(
+            "admin",
+            new TestAccessControl()
+                .mask("admin", "default.t", "m", "date_format(s, repeat(s, 100))"));
+    assertThat(reader.ask("select m from t").error()).contains("cannot be evaluated");
+  }
 }

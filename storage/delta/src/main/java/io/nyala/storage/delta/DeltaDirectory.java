@@ -6,6 +6,7 @@ import io.delta.kernel.exceptions.UnsupportedTableFeatureException;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.error.RedactedFailure;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.Locations;
@@ -114,7 +115,7 @@ record DeltaDirectory(TableName table, String root, HdfsAccess hdfs, Locations l
             "its location has no directory _delta_log with commits. Check the location");
       }
     }
-    LOG.warn("Cannot read the log of the Delta Lake table {}", table, failure);
+    LOG.warn("Cannot read the log of the Delta Lake table {}", table, RedactedFailure.of(failure));
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof FileNotFoundException) {
         return error(

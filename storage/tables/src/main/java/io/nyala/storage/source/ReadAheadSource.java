@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.nyala.semantics.vector.Literals;
 import io.nyala.spi.catalog.VirtualColumn;
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.ErrorKind;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.error.RedactedFailure;
 import io.nyala.spi.expression.Expression.Literal;
@@ -152,7 +153,7 @@ public final class ReadAheadSource implements BatchSource {
     } catch (NyalaException e) {
       problem = e;
     } catch (RuntimeException e) {
-      LOG.warn("Reading {} failed", split.path(), RedactedFailure.of(e));
+
       problem =
           new NyalaException(
               ErrorCode.CORRUPT_FILE,
@@ -171,6 +172,11 @@ public final class ReadAheadSource implements BatchSource {
       } else {
         // Even if a handler above has failed itself, this is not the end of the split.
         publishReadResult(null, problem == null ? incompleteReadError(null) : problem);
+        if (problem != null
+            && problem.code() != ErrorCode.CANCELED
+            && problem.code().kind() != ErrorKind.RESOURCE) {
+          LOG.warn("Reading {} failed", split.path(), RedactedFailure.of(problem));
+        }
       }
     }
   }

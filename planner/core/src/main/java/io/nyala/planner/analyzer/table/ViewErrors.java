@@ -132,7 +132,8 @@ public final class ViewErrors {
     Optional<TextOrigin> origin = TextOrigin.parse(failure.origin());
     if (origin.isEmpty()
         || CODES_SAFE_TO_SHOW.contains(failure.code())
-        || failure.code().kind() != ErrorKind.USER) {
+        || (failure.code().kind() != ErrorKind.USER
+            && failure.code() != ErrorCode.BATCH_TOO_LARGE)) {
       return failure;
     }
     TableName name = origin.get().name();

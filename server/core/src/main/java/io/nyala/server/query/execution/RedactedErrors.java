@@ -3,6 +3,7 @@ package io.nyala.server.query.execution;
 import io.nyala.planner.authorization.GrantedAccess;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.error.RedactedFailure;
 import java.util.EnumSet;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -11,8 +12,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Redacts errors about files that cannot be read. A file's path contains partition values and a
  * bucket number, and the details of an error can reveal something about the file's rows. If access
- * policies hide any part of a table from the user, the path and the details go only to the server's
- * log.
+ * policies hide any part of a table from the user, the path goes only to the executor's log. The
+ * details can quote values, and are not logged.
  */
 public final class RedactedErrors {
   private static final Logger LOG = LoggerFactory.getLogger(RedactedErrors.class);
@@ -27,6 +28,7 @@ public final class RedactedErrors {
           ErrorCode.METASTORE_ERROR,
           ErrorCode.CORRUPT_FILE,
           ErrorCode.REMOTE_SERVER_ERROR,
+          ErrorCode.RECORDS_REMOVED,
           ErrorCode.STALE_SNAPSHOT,
           ErrorCode.NOT_SUPPORTED);
 
@@ -87,7 +89,10 @@ public final class RedactedErrors {
     if (hiddenNodes.isEmpty() || !FILE_ERROR_CODES.contains(failure.code())) {
       return failure;
     }
-    LOG.warn("query {} cannot read a file", queryId, failure);
+    LOG.warn(
+        "query {} cannot read a file. A user with full read access gets the whole error",
+        queryId,
+        RedactedFailure.of(failure));
     return new NyalaException(
         failure.code(),
         (failure.code() == ErrorCode.REMOTE_SERVER_ERROR
