@@ -13,6 +13,7 @@ import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
+import io.nyala.spi.security.TableProtection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -90,10 +92,29 @@ public record ColumnRenames(
     }
     ColumnHistory history = ColumnHistory.ofPositions(table);
     return !history.confirmedColumns().equals(ColumnHistory.listOf(columns))
-        && history.formerNames().isEmpty()
+        && (history.formerNames().isEmpty() || keepsAllRules(policies, table, history))
         && namesOf(columns)
             .containsAll(
                 of(policies, table, history).formerNames().getOrDefault(UNKNOWN_COLUMN, Set.of()));
+  }
+
+  private static boolean keepsAllRules(
+      AccessControl policies, TableSnapshot table, ColumnHistory history) {
+    TableProtection protection =
+        policies.protectionOf(new TableObject(table.name().database(), table.name().table()));
+    TableTags tags = new TableTags(table.parameters());
+    Function<String, List<TableProtection.Rule>> rulesOf =
+        name -> protection.rulesOf(name, tags.effectiveTagsOfColumn(name));
+    return history.reusedNames().isEmpty()
+        && history.formerNames().entrySet().stream()
+            .allMatch(
+                renamed ->
+                    renamed.getValue().stream()
+                        .allMatch(
+                            old ->
+                                TableProtection.findLostRule(
+                                        rulesOf.apply(old), rulesOf.apply(renamed.getKey()))
+                                    .isEmpty()));
   }
 
   /** Returns the old and new names, whose masks {@link #liftRestriction} compares. */
