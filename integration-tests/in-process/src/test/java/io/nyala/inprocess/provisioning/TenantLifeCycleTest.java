@@ -31,6 +31,9 @@ import io.nyala.server.schedule.ScheduleStatements;
 import io.nyala.server.schedule.ScheduleTables;
 import io.nyala.server.schedule.Schedules;
 import io.nyala.server.schedule.TenantSchedules;
+import io.nyala.server.session.Session;
+import io.nyala.server.statement.CompiledStatement;
+import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.takeover.InMemoryRecords;
 import io.nyala.server.testing.LocalScheduleEntries;
 import io.nyala.server.web.TestWebServer;
@@ -61,6 +64,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -352,6 +356,11 @@ final class TenantLifeCycleTest {
     run("admin", schedule.formatted("as_literal", "select 'd.csv' from e.t"));
     run("admin", schedule.formatted("as_both", "select d.x from `d`.t d"));
     run("admin", schedule.formatted("after_comma", "select a.x from e.t a, d.t b"));
+    run("admin", "create table e.s (d struct<f:int>, born date)");
+    run("admin", schedule.formatted("as_struct", "select d.f from e.s"));
+    run("admin", schedule.formatted("in_extract", "select extract(year from d.born) from e.s d"));
+    run("admin", schedule.formatted("as_column", "select count(*) as d from e.t c, d.t"));
+    run("admin", schedule.formatted("as_target", "insert into d.t values (3)"));
     Instant created = server.tenants().named("d").orElseThrow().createdAt();
 
     assertThat(tenants.remove(ADMIN, "d", false, false).warnings())
@@ -370,8 +379,8 @@ final class TenantLifeCycleTest {
     assertThat(ask("d_boss", enabled).rows()).isEmpty();
     assertThat(ask("e_boss", enabled).rows()).hasSize(1);
     assertThat(ask("admin", enabled).rows().toString())
-        .contains("as_alias", "as_literal")
-        .doesNotContain("as_both", "after_comma");
+        .contains("as_alias", "as_literal", "as_struct", "in_extract")
+        .doesNotContain("as_both", "after_comma", "as_column", "as_target");
 
     apply("{'name': 'd', 'databases': ['d'], 'readers': {'users': ['heir']}}");
     assertThat(server.tenants().named("d").orElseThrow().createdAt()).isAfter(created);
@@ -592,5 +601,93 @@ final class TenantLifeCycleTest {
     assertThat(apply(file("z", "")).changes()).isEmpty();
     tenants.remove(ADMIN, "z", false, false);
     assertDenied("z_boss", "select * from z.t");
+  }
+
+  @Test
+  void aMemberWhoLeavesKeepsTheRestrictionsOfTheRole() {
+    apply(file("giver", ""));
+    apply(
+        file(
+            "taker",
+            "'writers': {'users': ['leaver']}, 'readers': {'users': ['promoted'], 'groups': ['gone']}"));
+    run("giver_boss", "create table giver.t as select 1 x, 'secret' s union all select 2, 'b'");
+    run("giver_boss", "create mask on table giver.t (s) to role taker_readers using mask");
+    filter("giver_boss", "giver", "taker_readers", "x = 1");
+    run("giver_boss", "grant select on table giver.t to user leaver");
+
+    String text = file("taker", "'writers': {'users': ['promoted']}");
+    assertThat(apply(text).warnings())
+        .anyMatch(
+            line ->
+                line.endsWith(
+                    "(filter on giver) keeps restricting the former members gone, leaver"));
+    assertThat(run("leaver", "select s from giver.t")).isEqualTo("[[xxxxxx]]");
+    assertThat(apply(text).changes()).isEmpty();
+    run("giver_boss", "drop mask on table giver.t (s) from user leaver");
+    assertThat(run("leaver", "select s from giver.t")).isEqualTo("[[secret]]");
+  }
+
+  @Test
+  void aTenantsMaskNeitherFreezesAForeignRoleNorIsLeftBehind() {
+    apply(file("masker", ""));
+    run("admin", "create role club");
+    run("admin", "grant role club to user chair with admin option");
+    run("chair", "grant role club to user fan");
+    run("masker_boss", "create table masker.t as select 1 x, 'secret' s");
+    run("masker_boss", "create mask on table masker.t (s) to role club using mask");
+    run("masker_boss", "grant select on table masker.t to user fan");
+
+    assertDenied("fan", "revoke role club from user fan");
+    run("chair", "revoke role club from user fan");
+    assertThat(run("fan", "select s from masker.t")).isEqualTo("[[xxxxxx]]");
+    filter("admin", "masker", "club", "x = 2");
+    assertThat(ask("chair", "revoke role club from user chair").error()).contains("would escape");
+  }
+
+  @Test
+  void aDenialOfDropRefusesTheRemovalBeforeItsFirstStep() {
+    apply(file("stubborn", ""));
+    run("stubborn_boss", "create table stubborn.t (x int)");
+    String denial =
+        """
+        {"name": "no drop", "resources": {"database": {"values": ["stubborn"]},
+           "table": {"values": ["t"]}, "column": {"values": ["*"]}},
+         "denyPolicyItems": [{"users": ["admin"], "accesses": [{"type": "drop"}]}]}
+        """;
+    api("stubborn_boss").createPolicy(PolicyJson.read(denial, RangerPolicy.class));
+    api("admin").awaitInForce();
+    String before = policiesAndRoles();
+
+    assertThatThrownBy(() -> tenants.remove(ADMIN, "stubborn", true, false))
+        .hasMessageContainingAll("stubborn.t", "(no drop)");
+    assertThat(policiesAndRoles()).isEqualTo(before);
+  }
+
+  @Test
+  void openListingsAndWaitingChangesEndWithTheirRights() {
+    apply(file("lender", ""));
+    run("lender_boss", "create table lender.t (x int) partitioned by (p string)");
+    run("lender_boss", "grant all on table lender.t to user borrower");
+    Session session = Session.withoutClient(identity("borrower"), "default", Clock.systemUTC());
+    List<CompiledStatement> open =
+        Stream.of(
+                "show partitions lender.t",
+                "describe formatted lender.t",
+                "explain select x from lender.t",
+                "alter table lender.t add partition (p = 'a')")
+            .map(sql -> driver.compile(session, "q", sql, ExecutionListener.NONE))
+            .toList();
+    run("lender_boss", "grant select on table lender.t to user bystander");
+    open.forEach(statement -> statement.privilegeCheck().run());
+
+    run("lender_boss", "create row filter on table lender.t to user borrower using (p = 'b')");
+    assertThatThrownBy(open.get(0).privilegeCheck()::run)
+        .hasMessageContaining("another row filter");
+    run("lender_boss", "revoke all on table lender.t from user borrower");
+    for (CompiledStatement statement : open) {
+      assertThatThrownBy(statement.privilegeCheck()::run)
+          .hasMessageContaining("has lost a privilege");
+      statement.discard();
+    }
   }
 }

@@ -2,8 +2,8 @@ package io.nyala.server.provisioning;
 
 import static java.util.Objects.requireNonNull;
 
+import io.nyala.security.ranger.policy.LeavingMembers;
 import io.nyala.security.ranger.policy.PolicyJson;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -169,19 +169,8 @@ record PolicyCleanup(
   /** Adds the members of the tenant's roles to the items that restrict them by a role. */
   private static boolean restrictMembers(
       RangerPolicy policy, List<Map.Entry<RangerRole, Set<String>>> implied) {
-    List<RangerPolicyItem> restricting = new ArrayList<>(policy.getDenyPolicyItems());
-    restricting.addAll(policy.getAllowExceptions());
-    policy.getDataMaskPolicyItems().stream()
-        .filter(
-            item ->
-                !String.valueOf(item.getDataMaskInfo().getDataMaskType())
-                    .endsWith(RangerPolicy.MASK_TYPE_NONE))
-        .forEach(restricting::add);
-    policy.getRowFilterPolicyItems().stream()
-        .filter(item -> !"".equals(item.getRowFilterInfo().getFilterExpr()))
-        .forEach(restricting::add);
     boolean hasAdded = false;
-    for (RangerPolicyItem item : restricting) {
+    for (RangerPolicyItem item : LeavingMembers.restrictingItemsOf(policy)) {
       List<RangerRole> affected =
           implied.stream()
               .filter(role -> !Collections.disjoint(item.getRoles(), role.getValue()))

@@ -84,6 +84,7 @@ public record TenantPlanner(
     if (!old.equals(Optional.of(target)) && !old.equals(Optional.of(claim))) {
       planClaim(stored, claim, grants, caller);
     }
+    roles.planKeptRestrictions(declaration, policies, plan);
     List<String> released = without(claim.databases(), target.databases());
     new PolicyCleanup(
             roles,

@@ -4,6 +4,7 @@ import static java.util.function.Predicate.not;
 
 import io.nyala.security.ranger.RoleMembership;
 import io.nyala.security.ranger.client.PublicApiClient;
+import io.nyala.security.ranger.policy.LeavingMembers;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.spi.tenant.TenantRole;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerRole;
 import org.apache.ranger.plugin.model.RangerRole.RoleMember;
 
@@ -55,8 +57,9 @@ record TenantRoles(String tenant, PublicApiClient client, List<RangerRole> all) 
     }
   }
 
-  /** Gives each role exactly its declared members, without the right to grant the role. */
-  void planMembers(TenantDeclaration declaration, ChangePlan plan) {
+  /** Returns the roles with exactly their declared members, without the right to grant them. */
+  private List<RangerRole> declaredRoles(TenantDeclaration declaration) {
+    List<RangerRole> declared = new ArrayList<>();
     List<String> strongerRole = List.of();
     for (TenantRole role : TenantRole.values()) {
       String name = role.nameIn(tenant);
@@ -69,6 +72,47 @@ record TenantRoles(String tenant, PublicApiClient client, List<RangerRole> all) 
       wanted.setGroups(toMembers(declaration.membersOf(role).groups()));
       wanted.setRoles(toMembers(strongerRole));
       strongerRole = List.of(name);
+      declared.add(wanted);
+    }
+    return declared;
+  }
+
+  /**
+   * Keeps the members who leave a role under its restrictions. Plan it before other changes of
+   * policies and roles.
+   *
+   * @param ofService are changed in place, so that later steps of the plan keep the added names
+   */
+  void planKeptRestrictions(
+      TenantDeclaration declaration, List<RangerPolicy> ofService, ChangePlan plan) {
+    LeavingMembers leaving = new LeavingMembers(all, declaredRoles(declaration));
+    if (leaving.isEmpty()) {
+      return;
+    }
+    List<RangerPolicy> policies = new ArrayList<>(ofService);
+    client.listPoliciesOfAllServices().stream()
+        .filter(policy -> !client.service().equals(policy.getService()))
+        .forEach(policies::add);
+    for (RangerPolicy policy : policies) {
+      String names = String.join(", ", leaving.keepRestrictedBy(policy));
+      if (!names.isEmpty()) {
+        String label = PolicyInspection.label(policy);
+        plan.add(
+            "add " + DeclarationReader.shorten(names) + " to the restrictions of " + label,
+            () -> {
+              client.updatePolicyKeepingEditor(policy);
+              client.awaitInForce();
+            });
+        plan.warn(
+            label + " keeps restricting the former members " + DeclarationReader.shorten(names));
+      }
+    }
+  }
+
+  void planMembers(TenantDeclaration declaration, ChangePlan plan) {
+    for (RangerRole wanted : declaredRoles(declaration)) {
+      String name = wanted.getName();
+      Optional<RangerRole> existing = find(name);
       Set<String> before = existing.map(TenantRoles::describeMembers).orElse(Set.of());
       Set<String> after = describeMembers(wanted);
       if (existing.isEmpty()) {
@@ -160,16 +204,7 @@ record TenantRoles(String tenant, PublicApiClient client, List<RangerRole> all) 
   List<Map.Entry<RangerRole, Set<String>>> withImpliedRoles() {
     List<Map.Entry<RangerRole, Set<String>>> found = new ArrayList<>();
     for (TenantRole each : TenantRole.values()) {
-      Set<String> implied = new HashSet<>(Set.of(each.nameIn(tenant)));
-      boolean hasGrown = true;
-      while (hasGrown) {
-        hasGrown =
-            implied.addAll(
-                all.stream()
-                    .filter(role -> hasMember(role, implied))
-                    .map(RangerRole::getName)
-                    .toList());
-      }
+      Set<String> implied = LeavingMembers.withAncestors(List.of(each.nameIn(tenant)), all);
       find(each.nameIn(tenant)).ifPresent(role -> found.add(Map.entry(role, implied)));
     }
     return found;
