@@ -3,6 +3,7 @@ package io.nyala.security.admin;
 import io.nyala.security.admin.rights.AuthorizedPolicies;
 import io.nyala.security.admin.rights.CallerAuthorization;
 import io.nyala.security.admin.rights.RoleGrants;
+import io.nyala.security.admin.store.PolicyAdminException;
 import io.nyala.security.admin.store.PolicyStore;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.Consumes;
@@ -21,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -218,9 +220,26 @@ public final class RoleResource {
   @Path("/revoke/{service}")
   public Map<String, Object> revoke(
       GrantRevokeRoleRequest change, @Context HttpServletRequest request) {
+    AtomicBoolean hasAdminOption = new AtomicBoolean();
     BiPredicate<String, String> isPermitted =
-        (user, role) -> grants.mayRevoke(user, role, Boolean.TRUE.equals(change.getGrantOption()));
-    grants.revoke(change, requireGrantor(change, "role-revoke", request, isPermitted));
+        (user, role) -> {
+          hasAdminOption.set(grants.mayGrant(user, role));
+          return grants.mayRevoke(user, role, Boolean.TRUE.equals(change.getGrantOption()));
+        };
+    String grantor;
+    try {
+      grantor = requireGrantor(change, "role-revoke", request, isPermitted);
+    } catch (PolicyAdminException e) {
+      throw hasAdminOption.get() && e.status() == 403
+          ? PolicyAdminException.forbidden(
+              e.getMessage()
+                  + ". The member would escape a denial, row filter or mask of the role. Ask an administrator of policies")
+          : e;
+    }
+    if (!authorization.isAdministrator(grantor)) {
+      grants.keepRestrictions(change, grantor);
+    }
+    grants.revoke(change, grantor);
     return GrantResource.SUCCESS_BODY;
   }
 

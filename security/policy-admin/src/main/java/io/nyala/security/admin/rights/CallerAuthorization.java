@@ -79,6 +79,10 @@ public final class CallerAuthorization {
     return administrators.contains(authenticatedUser(request));
   }
 
+  public boolean isAdministrator(String user) {
+    return administrators.contains(user);
+  }
+
   /** Authorizes a read that only administrators may make. Returns the caller's name. */
   public String requireReadPermission(HttpServletRequest request) {
     return requireReadPermission(request, user -> false);

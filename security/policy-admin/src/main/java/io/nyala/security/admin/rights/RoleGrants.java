@@ -3,13 +3,16 @@ package io.nyala.security.admin.rights;
 import io.nyala.security.admin.store.PolicyAdminException;
 import io.nyala.security.admin.store.PolicyStore;
 import io.nyala.security.ranger.RoleMembership;
+import io.nyala.security.ranger.policy.DelegatedAuthors;
+import io.nyala.security.ranger.policy.LeavingMembers;
+import io.nyala.security.ranger.policy.PolicyJson;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
 import org.apache.ranger.plugin.model.RangerRole;
 import org.apache.ranger.plugin.model.RangerRole.RoleMember;
@@ -70,16 +73,19 @@ public final class RoleGrants {
    *
    * <p>A policy can impose a denial, row filter or mask on the members of a role. A member who is
    * removed from the role escapes that restriction. Therefore only administrators of the whole
-   * policy store may remove members from such a role. The admin option is not enough.
+   * policy store may remove members from such a role. The admin option is not enough. Delegated
+   * rules do not count, because any tenant can write one for any role; see {@link
+   * #keepRestrictions}.
    */
   public boolean mayRevoke(String user, String role, boolean optionOnly) {
     return mayGrant(user, role) && (optionOnly || !isRestrictedByPolicy(role));
   }
 
   private boolean isRestrictedByPolicy(String role) {
-    Set<String> affectedRoles = roleAndAncestors(role);
-    return store.services().listAll().stream()
-        .flatMap(service -> store.policies().listOfService(service.getName()).stream())
+    Set<String> affectedRoles =
+        LeavingMembers.withAncestors(List.of(role), store.roles().listAll());
+    return allPolicies()
+        .filter(policy -> DelegatedAuthors.authorOf(policy).isEmpty())
         .flatMap(
             policy ->
                 Stream.<List<? extends RangerPolicyItem>>of(
@@ -91,20 +97,26 @@ public final class RoleGrants {
         .anyMatch(item -> item.getRoles().stream().anyMatch(affectedRoles::contains));
   }
 
-  /** Returns the role and all roles of which it is a direct or indirect member. */
-  private Set<String> roleAndAncestors(String role) {
-    Set<String> found = new HashSet<>(Set.of(role));
-    List<RangerRole> roles = store.roles().listAll();
-    boolean rolesAdded = true;
-    while (rolesAdded) {
-      rolesAdded = false;
-      for (RangerRole each : roles) {
-        boolean contains =
-            each.getRoles().stream().anyMatch(member -> found.contains(member.getName()));
-        rolesAdded |= contains && found.add(each.getName());
+  private Stream<RangerPolicy> allPolicies() {
+    return store.services().listAll().stream()
+        .flatMap(service -> store.policies().listOfService(service.getName()).stream());
+  }
+
+  /** Adds the members that {@link #revoke} will remove to the restrictions of their roles. */
+  public synchronized void keepRestrictions(GrantRevokeRoleRequest request, String grantor) {
+    List<RangerRole> changed =
+        request.getTargetRoles().stream().map(store.roles()::getByName).toList();
+    changed.forEach(role -> removeMembers(request, role));
+    LeavingMembers leaving = new LeavingMembers(store.roles().listAll(), changed);
+    for (RangerPolicy policy : allPolicies().toList()) {
+      if (DelegatedAuthors.authorOf(policy).isPresent()) {
+        RangerPolicy updated = PolicyJson.copy(policy, RangerPolicy.class);
+        PolicyJson.fillAbsentLists(updated);
+        if (!leaving.keepRestrictedBy(updated).isEmpty()) {
+          store.policies().update(updated, policy.getId(), grantor);
+        }
       }
     }
-    return found;
   }
 
   public synchronized void grant(GrantRevokeRoleRequest request, String grantor) {
@@ -127,16 +139,14 @@ public final class RoleGrants {
    * only the admin option (the right to grant the roles).
    */
   public synchronized void revoke(GrantRevokeRoleRequest request, String grantor) {
+    changeRolesWithRetries(request, grantor, role -> removeMembers(request, role));
+  }
+
+  private static void removeMembers(GrantRevokeRoleRequest request, RangerRole role) {
     boolean adminOption = Boolean.TRUE.equals(request.getGrantOption());
-    changeRolesWithRetries(
-        request,
-        grantor,
-        role -> {
-          role.setUsers(withoutMembers(role.getUsers(), orEmpty(request.getUsers()), adminOption));
-          role.setGroups(
-              withoutMembers(role.getGroups(), orEmpty(request.getGroups()), adminOption));
-          role.setRoles(withoutMembers(role.getRoles(), orEmpty(request.getRoles()), adminOption));
-        });
+    role.setUsers(withoutMembers(role.getUsers(), orEmpty(request.getUsers()), adminOption));
+    role.setGroups(withoutMembers(role.getGroups(), orEmpty(request.getGroups()), adminOption));
+    role.setRoles(withoutMembers(role.getRoles(), orEmpty(request.getRoles()), adminOption));
   }
 
   private interface RoleChange {
