@@ -13,8 +13,12 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
+import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessRequest;
+import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
+import io.nyala.spi.security.SecurableObject.TableObject;
+import io.nyala.spi.security.TablePolicy;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.tenant.TenantRole;
 import java.util.ArrayList;
@@ -26,7 +30,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.ranger.plugin.model.RangerPolicy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,6 +190,64 @@ public final class TenantAdministration {
           "User %s may not drop the database %s. Get that privilege from a policy for all databases, or keep the data."
               .formatted(caller.user(), database));
     }
+    requireDropOnTables(new AccessContext(caller.withActiveRoles(roles), "", ""), database);
+  }
+
+  /** Finds the policies that would stop the drop after the tenant has lost its rights. */
+  private void requireDropOnTables(AccessContext caller, String database) {
+    List<RangerPolicy> restrictions =
+        privileges.actingAs(caller.identity()).listPolicies().stream()
+            .filter(
+                policy ->
+                    PolicyInspection.covers(policy, database)
+                        && PolicyInspection.hasRestrictions(policy))
+            .toList();
+    TenantDatabases databases = planner.databases();
+    for (String table :
+        databases.exists(database)
+            ? databases.metastore().tableNames(database)
+            : List.<String>of()) {
+      List<RangerPolicy> ofTable =
+          restrictions.stream()
+              .filter(
+                  policy ->
+                      PolicyInspection.matches(PolicyInspection.values(policy, "table"), table))
+              .toList();
+      if (!mayDrop(caller, new TableObject(database, table), ofTable)) {
+        throw new NyalaException(
+            ErrorCode.ACCESS_DENIED,
+            "User %s may not drop the table %s.%s, so nothing was changed. Change %s, or keep the data."
+                .formatted(
+                    caller.identity().user(),
+                    database,
+                    table,
+                    ofTable.isEmpty()
+                        ? "the policy that SHOW ACCESS names"
+                        : ofTable.stream()
+                            .map(PolicyInspection::label)
+                            .collect(Collectors.joining(" or "))));
+      }
+    }
+  }
+
+  private boolean mayDrop(
+      AccessContext caller, TableObject table, List<RangerPolicy> restrictions) {
+    AccessControl control = access.accessControl();
+    if (control.isDeniedByPolicy(caller, new AccessRequest(AccessAction.DROP, table))) {
+      return false;
+    }
+    if (restrictions.isEmpty()
+        || control.isAllowed(
+            caller,
+            new AccessRequest(AccessAction.SERVICEADMIN, new SecurableObject.ServiceObject()))) {
+      return true;
+    }
+    List<String> columns =
+        restrictions.stream()
+            .flatMap(policy -> PolicyInspection.values(policy, "column").stream())
+            .toList();
+    TablePolicy policy = control.tablePolicy(caller, table.database(), table.table(), columns);
+    return policy.rowFilter().isEmpty() && policy.masks().isEmpty();
   }
 
   private void requirePlatformAdministrator(UserIdentity caller) {
