@@ -4,8 +4,10 @@ import io.nyala.planner.parser.Query.Relation.TableReference;
 import io.nyala.planner.parser.SqlExpression.ColumnName;
 import io.nyala.spi.catalog.TableName;
 import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -70,5 +72,26 @@ public record NamesInText(Set<TableName> tables, Set<String> columns) {
       throw new IllegalStateException(
           "Cannot read this record component of a parsed query: " + component, e);
     }
+  }
+
+  /** Returns the databases that qualify the tables which a statement reads or changes. */
+  public static Set<String> databasesIn(Statement statement) {
+    Set<String> databases = new HashSet<>();
+    List<Object> pending = new ArrayList<>(List.of(statement));
+    while (!pending.isEmpty()) {
+      Object part = pending.remove(pending.size() - 1);
+      if (part instanceof QualifiedName name) {
+        name.database().ifPresent(databases::add);
+      } else if (part instanceof Collection<?> parts) {
+        pending.addAll(parts);
+      } else if (part instanceof Optional<?> optional) {
+        optional.ifPresent(pending::add);
+      } else if (part instanceof Record && !(part instanceof Query.SelectItem.AllColumns)) {
+        for (RecordComponent component : part.getClass().getRecordComponents()) {
+          pending.add(componentValue(part, component));
+        }
+      }
+    }
+    return databases;
   }
 }

@@ -1,6 +1,14 @@
 package io.nyala.server.schedule;
 
-import io.nyala.security.audit.StatementRecording;
+import io.nyala.planner.grammar.hive.GrammarLimits;
+import io.nyala.planner.grammar.hive.ParseSettings;
+import io.nyala.planner.parser.FillPartitions;
+import io.nyala.planner.parser.NamesInText;
+import io.nyala.planner.parser.Statement;
+import io.nyala.planner.parser.reader.StatementParser;
+import io.nyala.server.schedule.fill.FillStatement;
+import io.nyala.server.statement.SessionSettings;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.tenant.Tenant;
 import io.nyala.spi.tenant.TenantRole;
@@ -9,12 +17,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /**
  * Finds and disables the scheduled queries of a tenant that is being removed. Checks no privileges.
@@ -23,17 +29,6 @@ import java.util.regex.Pattern;
  */
 public record TenantSchedules(
     Schedules schedules, Tenants tenants, Function<String, UserIdentity> identities) {
-  /** Matches a name before a dot, such as {@code sales} in {@code `sales`.orders}. */
-  private static final Pattern QUALIFIER = Pattern.compile("(?<!\\w)(\\w++)`?\\s*+\\.");
-
-  /** Matches a qualifier at a place where only a table can stand. */
-  private static final Pattern QUALIFIER_OF_TABLE =
-      Pattern.compile(
-          "\\b(?:from|join|into|table|update|using|view|after|exists)[\\s`]++"
-              + QUALIFIER.pattern());
-
-  /** Matches a name without dots around it, as in the declaration of an alias. */
-  private static final Pattern SIMPLE_NAME = Pattern.compile("(?<![\\w.])(\\w++)(?!`?\\s*+\\.)");
 
   /** A scheduled query with its owner. */
   public record ScheduleOfTenant(String name, String user) {}
@@ -56,7 +51,7 @@ public record TenantSchedules(
       }
       UserIdentity owner = identities.apply(query.user());
       List<String> memberships = namesOf(owner, TenantRole.READERS);
-      Set<String> used = namesOfPossibleDatabases(query.source());
+      Set<String> used = databasesOf(query.source());
       boolean belongs =
           Collections.disjoint(used, databases)
               ? memberships.equals(List.of(tenant))
@@ -76,21 +71,28 @@ public record TenantSchedules(
     return tenants.withMember(user, role).stream().map(Tenant::name).toList();
   }
 
-  private static Set<String> namesOfPossibleDatabases(ScheduleDefinition.Source source) {
-    String text = StatementRecording.REDACTED.textToRecord(source.text()).toLowerCase(Locale.ROOT);
-    Set<String> names = findAll(QUALIFIER, text);
-    names.removeAll(findAll(SIMPLE_NAME, text));
-    names.addAll(findAll(QUALIFIER_OF_TABLE, text));
+  private static Set<String> databasesOf(ScheduleDefinition.Source source) {
+    Set<String> names = new HashSet<>();
+    statementsOf(source).forEach(statement -> names.addAll(NamesInText.databasesIn(statement)));
     if (!source.database().equals("default")) {
       names.add(source.database());
     }
     return names;
   }
 
-  private static Set<String> findAll(Pattern pattern, String text) {
-    Set<String> names = new HashSet<>();
-    pattern.matcher(text).results().forEach(match -> names.add(match.group(1)));
-    return names;
+  private static List<Statement> statementsOf(ScheduleDefinition.Source source) {
+    try {
+      ParseSettings settings =
+          new SessionSettings().withOverrides(source.settings()).parseSettings();
+      Function<String, Statement> parser =
+          text -> new StatementParser(GrammarLimits.DEFAULT).parse(text, settings);
+      Statement statement = parser.apply(source.text());
+      return statement instanceof FillPartitions fill
+          ? FillStatement.sampleStatements(fill, parser)
+          : List.of(statement);
+    } catch (NyalaException e) {
+      return List.of(); // Such a statement cannot run, so it uses no table.
+    }
   }
 
   /** Prevents further runs. Drops a query that the metastore has lost, which cannot be altered. */

@@ -7,6 +7,7 @@ import static io.nyala.spi.security.AccessAction.UPDATE;
 import io.nyala.planner.Planner;
 import io.nyala.planner.grammar.hive.ParseSettings;
 import io.nyala.planner.parser.FillPartitions;
+import io.nyala.planner.parser.Statement;
 import io.nyala.planner.parser.Statement.Insert;
 import io.nyala.server.query.QueryDriver;
 import io.nyala.server.statement.CompiledStatement;
@@ -22,8 +23,11 @@ import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.marks.WriteMarks;
 import io.nyala.storage.snapshot.Catalog;
 import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Compiles FILL PARTITIONS, which runs an INSERT for each period (hour, day or month) that has not
@@ -108,5 +112,15 @@ public final class FillStatement {
             mark,
             first,
             Math.min(last, periods.lastEndedPeriod(clock.instant()))));
+  }
+
+  /** Returns the INSERT, and a SHOW PARTITIONS for each entry of AFTER, for an arbitrary period. */
+  public static List<Statement> sampleStatements(
+      FillPartitions fill, Function<String, Statement> parser) {
+    FillTemplate template =
+        new FillTemplate(fill, new Periods(fill.unit(), ZoneOffset.UTC), parser);
+    List<Statement> statements = new ArrayList<>(List.of(template.insert(0)));
+    template.inputTexts(0).forEach(text -> statements.add(template.parseInput(text)));
+    return statements;
   }
 }
