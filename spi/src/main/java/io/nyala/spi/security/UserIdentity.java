@@ -17,8 +17,9 @@ import java.util.Set;
  * @param activeRoles roles whose grants apply; {@link #ALL_ROLES} unless SET ROLE selected specific
  *     roles. Policies that restrict access, such as deny policies, are evaluated with all of the
  *     user's roles, whether these roles are active or not.
- * @param loggedInByToken whether the user authenticated with a delegation token instead of the
- *     user's own credentials; such a user cannot impersonate others
+ * @param loggedInByToken whether the user authenticated with a delegation token or a token of
+ *     {@code nyala token} instead of the user's own credentials; such a user cannot impersonate
+ *     others
  */
 public record UserIdentity(
     String user,
@@ -62,7 +63,7 @@ public record UserIdentity(
         user, principal, groups, clientAddress, realUser, roles, loggedInByToken);
   }
 
-  /** Returns this identity, marked as authenticated by a delegation token. */
+  /** Returns this identity, marked as authenticated by a token. */
   public UserIdentity asTokenLogin() {
     return new UserIdentity(user, principal, groups, clientAddress, realUser, activeRoles, true);
   }

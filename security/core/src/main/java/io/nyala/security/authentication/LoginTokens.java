@@ -21,12 +21,22 @@ public final class LoginTokens {
   private static final String PREFIX = "nyala_";
 
   /**
+   * Begins the login id of a token that answers a login. Other ids have only hexadecimal digits.
+   */
+  private static final String DIRECT_MARK = "L";
+
+  /**
    * A valid token.
    *
    * @param loginId identifies the login; it is not secret
    * @param text the secret that the client sends
    */
   public record LoginToken(AuthenticatedName name, String loginId, Instant expiresAt, String text) {
+    /** Returns whether the holder was given the token, and has shown no ticket or password. */
+    public boolean isHandedOver() {
+      return !loginId.startsWith(DIRECT_MARK);
+    }
+
     @Override
     public String toString() {
       return "token of " + name.name() + " until " + expiresAt;
@@ -73,16 +83,21 @@ public final class LoginTokens {
   /** Issues a token for a user whose credentials were checked. The lifetime is capped. */
   public LoginToken issue(AuthenticatedName name, Duration lifetime) {
     Duration capped = lifetime.compareTo(maxLifetime) < 0 ? lifetime : maxLifetime;
-    return issue(name, Instant.ofEpochMilli(clock.millis()).plus(capped));
+    return sign(name, "", Instant.ofEpochMilli(clock.millis()).plus(capped));
+  }
+
+  /** Issues the token with which a client continues after it has sent a ticket or password. */
+  public LoginToken answerLogin(AuthenticatedName name) {
+    return sign(name, DIRECT_MARK, Instant.ofEpochMilli(clock.millis()).plus(maxLifetime));
   }
 
   /** Returns a token with a new login id, which expires with the given token. */
   public LoginToken exchange(LoginToken token) {
-    return issue(token.name(), token.expiresAt());
+    return sign(token.name(), token.isHandedOver() ? "" : DIRECT_MARK, token.expiresAt());
   }
 
-  private LoginToken issue(AuthenticatedName name, Instant expiresAt) {
-    String loginId = HexFormat.of().toHexDigits(random.nextLong());
+  private LoginToken sign(AuthenticatedName name, String mark, Instant expiresAt) {
+    String loginId = mark + HexFormat.of().toHexDigits(random.nextLong());
     String text = PREFIX + signer.issue(loginId + " " + name.encode(), expiresAt);
     return new LoginToken(name, loginId, expiresAt, text);
   }

@@ -8,10 +8,13 @@ import java.time.Instant;
  * The result of checking the credentials of a call.
  *
  * @param token the bearer token with which the port answers
+ * @param isHandedOver whether the token lends the rights of its user for a limited time
  */
-record FlightLogin(AuthenticatedName name, String id, Instant expiresAt, String token) {
+record FlightLogin(
+    AuthenticatedName name, String id, Instant expiresAt, String token, boolean isHandedOver) {
   static FlightLogin of(LoginToken token) {
-    return new FlightLogin(token.name(), token.loginId(), token.expiresAt(), token.text());
+    return new FlightLogin(
+        token.name(), token.loginId(), token.expiresAt(), token.text(), token.isHandedOver());
   }
 
   @Override

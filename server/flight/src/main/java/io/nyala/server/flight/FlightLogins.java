@@ -101,7 +101,7 @@ public final class FlightLogins {
       return verifyForeignToken(credentials.value());
     }
     AuthenticatedName name = authenticate(credentials).authenticatedName();
-    FlightLogin login = FlightLogin.of(tokens.issue(name, tokens.maxLifetime()));
+    FlightLogin login = FlightLogin.of(tokens.answerLogin(name));
     connection.remember(Sha256.hex(header), login);
     LOG.info("{} logged in to the Flight port from {}", name.name(), connection.address());
     return login;
@@ -111,7 +111,7 @@ public final class FlightLogins {
     String id = Sha256.hex(token).substring(0, 32);
     if (token.contains(".") || delegationTokens.isEmpty()) {
       AcceptedLogin accepted = authenticate(new Credentials(BEARER, token));
-      return new FlightLogin(accepted.authenticatedName(), id, accepted.expiresAt(), token);
+      return new FlightLogin(accepted.authenticatedName(), id, accepted.expiresAt(), token, false);
     }
     try {
       String owner = delegationTokens.get().ownerOf(token);
@@ -119,7 +119,8 @@ public final class FlightLogins {
           new AuthenticatedName(AuthenticatedName.Authority.DELEGATION_TOKEN, owner),
           id,
           Instant.MAX,
-          token);
+          token,
+          true);
     } catch (NyalaException e) {
       throw new RefusedException(String.valueOf(e.getMessage()));
     }
@@ -222,7 +223,8 @@ public final class FlightLogins {
       identity = identities.impersonate(identity, proxyUser);
       id += "/" + identity.user();
     }
-    return new FlightCaller(identity, id, connection.id());
+    return new FlightCaller(
+        login.isHandedOver() ? identity.asTokenLogin() : identity, id, connection.id());
   }
 
   /** Logs and audits a refusal at a limited rate, and returns the message for the client. */

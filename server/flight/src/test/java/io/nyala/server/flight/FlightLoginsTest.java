@@ -169,4 +169,19 @@ class FlightLoginsTest {
         .hasMessageContaining("Failed to validate proxy privilege of hue for alice");
     assertThat(audit).hasSize(1);
   }
+
+  @Test
+  void onlyAHandedOverTokenMarksTheIdentity() {
+    String token = port.token("alice");
+    for (CallOption login :
+        List.of(
+            authorization("Bearer " + token),
+            client.authenticateBasicToken("anybody", token).orElseThrow(),
+            port.client().authenticateBasicToken("alice", TestFlightPort.PASSWORD).orElseThrow())) {
+      assertThat(askUser(port.client(), login)).isEqualTo("alice");
+    }
+    assertThat(producer.callers)
+        .extracting(caller -> caller.identity().loggedInByToken())
+        .containsExactly(true, true, false);
+  }
 }

@@ -112,7 +112,7 @@ public final class ScheduleStatements {
     requireValidName(create.name());
     CronCheck.requireStorableNextRunTime(create.cron(), schedules.clock().instant());
     String user = create.executedAs().orElse(context.user());
-    rejectDelegationTokenLogin(context);
+    rejectTokenLogin(context);
     if (!user.equals(context.user())) {
       authorizeExecutedAs(context, user);
     }
@@ -132,7 +132,7 @@ public final class ScheduleStatements {
     ScheduleChange change = alter.change();
     requireValidName(alter.name());
     if (!change.equals(new SetEnabled(false))) {
-      rejectDelegationTokenLogin(context);
+      rejectTokenLogin(context);
     }
     if (change instanceof SetCron set) {
       CronCheck.requireStorableNextRunTime(set.cron(), schedules.clock().instant());
@@ -245,13 +245,12 @@ public final class ScheduleStatements {
     }
   }
 
-  /** Refuses a login with a delegation token, because a scheduled query would outlive the token. */
-  private static void rejectDelegationTokenLogin(StatementContext context) {
+  /** Refuses a login with a token, because a scheduled query would outlive the token. */
+  private static void rejectTokenLogin(StatementContext context) {
     if (context.access().identity().loggedInByToken()) {
       throw HiveErrors.accessDenied(
           context.user(),
-          "may not create or change a scheduled query after a login with a delegation token. Log"
-              + " in with your own credentials");
+          "may not create or change a scheduled query after a login with a delegation token or a token of nyala token. Log in with your own credentials");
     }
   }
 

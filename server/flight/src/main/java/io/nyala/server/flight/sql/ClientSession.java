@@ -139,6 +139,9 @@ final class ClientSession {
           .sessions()
           .requireSession(session.id().guid(), session.id().secretBytes(), user)
           .renewIdentity(services.identities()::withCurrentGroups);
+      if (user.loggedInByToken()) {
+        session.renewIdentity(UserIdentity::asTokenLogin);
+      }
       if (!headerOptions.entrySet().containsAll(headers.entrySet())) {
         applyChangedHeaders(session, headers);
       }
