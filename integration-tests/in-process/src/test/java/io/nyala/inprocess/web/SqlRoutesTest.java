@@ -271,7 +271,9 @@ final class SqlRoutesTest {
     tab.rows("SELECT count(*) FROM sales.notes");
     String path = tab.downloadPath();
     server.policies.revoke("bob", "sales/notes");
-    assertThat(server.web.get("bob", path).statusCode()).isNotEqualTo(200);
+    var refusal = server.web.get("bob", path);
+    assertThat(refusal.statusCode()).isEqualTo(403);
+    assertThat(refusal.body()).contains("Permission denied");
     assertThat(state(tab.downloadEnd())).isEqualTo("failed");
   }
 

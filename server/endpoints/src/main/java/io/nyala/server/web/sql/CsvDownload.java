@@ -51,7 +51,16 @@ final class CsvDownload implements BrowserWork, StreamedDownload {
    * second reader would take rows away from the first.
    */
   boolean tryBegin(Operation requested) {
-    return requested == operation && isRunning() && isRequested.compareAndSet(false, true);
+    if (requested != operation || !isRunning() || !isRequested.compareAndSet(false, true)) {
+      return false;
+    }
+    try {
+      services.recheckPrivileges(operation); // Later, a refusal can only break the connection.
+    } catch (NyalaException e) {
+      stop(e);
+      throw e;
+    }
+    return true;
   }
 
   @Override
