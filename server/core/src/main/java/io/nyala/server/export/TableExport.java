@@ -88,6 +88,7 @@ final class TableExport implements CompiledStatement {
   private final TableSnapshot table;
   private final TableName nameInStatement;
   private final String location;
+  private final Runnable recheck;
   private final HdfsAccess hdfs;
   private final ExportDirectory directory;
   private final List<PartitionSnapshot> partitions;
@@ -109,6 +110,13 @@ final class TableExport implements CompiledStatement {
     this.table = table;
     this.nameInStatement = context.qualify(statement.table());
     this.location = context.locations().normalizeForUser(statement.path(), context.user());
+    this.recheck =
+        context.recheckAfterChange(
+            context.accessControl().policyVersion(),
+            current -> {
+              requireUnrestrictedTable(current);
+              current.requireOnAllUris(AccessAction.WRITE, location);
+            });
     context.requireLocationAccess(AccessAction.WRITE, location);
     requireExportable();
     this.hdfs = serviceHdfs.asUser(context.hdfsUser(table.name()));
@@ -273,10 +281,8 @@ final class TableExport implements CompiledStatement {
       List<WrittenFile> written =
           rewriteQuery.isPresent() ? open.rows().files() : copyFiles(open, cancellation);
       meter.reserve();
-      if (!context.mayReadAllData(table)) { // access may have been revoked during the copy
-        context.requireOnAllColumns(AccessAction.SELECT, table);
-        context.requireNoRowFilterOrMask(AccessAction.SELECT, table);
-      }
+      requireUnrestrictedTable(context);
+      recheck.run();
       directory.requireEmpty();
       cancellation.preventCancellation();
       meter.commit(() -> directory.publish(exportMetadata(), written, open.location()));
@@ -284,6 +290,13 @@ final class TableExport implements CompiledStatement {
       return 0;
     } finally {
       catalog.listings().invalidate(location);
+    }
+  }
+
+  private void requireUnrestrictedTable(StatementContext current) {
+    if (!current.mayReadAllData(table)) { // access may have been revoked during the copy
+      current.requireOnAllColumns(AccessAction.SELECT, table);
+      current.requireNoRowFilterOrMask(AccessAction.SELECT, table);
     }
   }
 

@@ -18,6 +18,7 @@ import io.nyala.planner.plan.PlannedQuery;
 import io.nyala.security.audit.StatementRecording;
 import io.nyala.server.access.ExemptTablesAccess;
 import io.nyala.server.access.OwnRowsAccess;
+import io.nyala.server.access.RecordedAccess;
 import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.access.RenameAwareAccess;
 import io.nyala.server.access.RestrictionReportingAccess;
@@ -328,11 +329,19 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
                         .afterRemoval(session, table));
           }
         };
+    AtomicReference<Runnable> recordedCheck = new AtomicReference<>(CompiledStatement.NO_CHECK);
     CompiledStatement statement;
     try {
       statement =
           ReplannedStatement.compile(
-              () -> compiler.apply(newScope(session, queryId, text, snapshot, listener, onChange)),
+              () -> {
+                RecordedAccess recorded =
+                    new RecordedAccess(
+                        newScope(session, queryId, text, snapshot, listener, onChange));
+                CompiledStatement compiled = compiler.apply(recorded.recordingScope());
+                recordedCheck.set(recorded.finish(compiled));
+                return compiled;
+              },
               () -> {
                 latestSnapshot.get().invalidateCachedTables();
                 latestSnapshot.get().endReadTransaction();
@@ -378,7 +387,8 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
           latestSnapshot.get().endReadTransaction();
           afterRemovals.values().forEach(Runnable::run);
         },
-        redact);
+        redact,
+        recordedCheck);
   }
 
   /**

@@ -7,6 +7,7 @@ import io.nyala.server.statement.ResumeProperties;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
 /**
@@ -17,9 +18,13 @@ import java.util.function.UnaryOperator;
  *
  * @param releaseSnapshots releases all snapshots that were opened for the statement
  * @param redact converts an error into the one that the user sees
+ * @param recordedCheck repeats the access checks of the compilation
  */
 record ScopedStatement(
-    CompiledStatement statement, Runnable releaseSnapshots, UnaryOperator<NyalaException> redact)
+    CompiledStatement statement,
+    Runnable releaseSnapshots,
+    UnaryOperator<NyalaException> redact,
+    AtomicReference<Runnable> recordedCheck)
     implements CompiledStatement {
   @Override
   public Optional<ResultSchema> schema() {
@@ -28,6 +33,16 @@ record ScopedStatement(
 
   @Override
   public long run(ResultConsumer consumer, CancellationToken cancellation) {
+    Runnable check = recordedCheck.get();
+    // A change of the catalog cannot be stopped, and may itself end the rights of an owner.
+    if (!NO_CHECK.equals(check)) {
+      recordedCheck.set(
+          () -> {
+            if (!cancellation.hasStartedExternalChange()) {
+              check.run();
+            }
+          });
+    }
     try {
       try {
         return statement.run(consumer, cancellation);
@@ -56,6 +71,11 @@ record ScopedStatement(
 
   @Override
   public Runnable privilegeCheck() {
-    return statement.privilegeCheck();
+    Runnable own = statement.privilegeCheck();
+    AtomicReference<Runnable> recorded = recordedCheck;
+    return () -> {
+      own.run();
+      recorded.get().run();
+    };
   }
 }

@@ -12,6 +12,9 @@ public interface CompiledStatement {
    */
   int DEFAULT_ATTEMPTS = 2;
 
+  /** The {@link #privilegeCheck} of a statement that leaves the checks to its caller. */
+  Runnable NO_CHECK = () -> {};
+
   /**
    * Returns the schema of the result; empty if the statement has no result set. The schema is known
    * before the statement runs.
@@ -47,7 +50,7 @@ public interface CompiledStatement {
    * may be kept long after the statement has run, so it must not hold a reference to the plan.
    */
   default Runnable privilegeCheck() {
-    return () -> {};
+    return NO_CHECK;
   }
 
   /**
