@@ -17,6 +17,8 @@ import com.unboundid.ldap.sdk.SingleServerSet;
 import com.unboundid.util.ssl.HostNameSSLSocketVerifier;
 import io.nyala.security.identity.SafeNames;
 import io.nyala.spi.config.SiteConfiguration;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -125,6 +127,52 @@ public final class LdapDirectory {
       }
       throw new HttpScheme.RefusedException(name + ": " + e.getResultCode().getName());
     }
+  }
+
+  /**
+   * Refuses a user whose account an administrator has disabled. A user without an entry passes,
+   * because services often exist only in the KDC. A lock after wrong passwords does not count,
+   * because anybody can cause it.
+   *
+   * @throws NyalaException AUTHENTICATION_FAILED, also if no server answers
+   */
+  public void requireNotDisabled(String user) {
+    String filter =
+        configuration.get(LdapKeys.USER_FILTER).replace("{user}", Filter.encodeValue(user));
+    try (LDAPConnection connection = servers.getConnection()) {
+      bindAsSearchAccount(connection);
+      if (connection
+          .search(
+              configuration.get(LdapKeys.USER_BASE),
+              SearchScope.SUB,
+              filter,
+              "userAccountControl",
+              "nsAccountLock",
+              "pwdAccountLockedTime")
+          .getSearchEntries()
+          .stream()
+          .anyMatch(LdapDirectory::isDisabled)) {
+        throw new NyalaException(
+            ErrorCode.AUTHENTICATION_FAILED,
+            "The account of user "
+                + user
+                + " is disabled in LDAP. Enable it, or use another account.");
+      }
+    } catch (LDAPException e) {
+      LOG.warn("The LDAP server cannot check an account: {}", e.getExceptionMessage());
+      throw new NyalaException(
+          ErrorCode.AUTHENTICATION_FAILED,
+          "The account of user " + user + " cannot be checked in LDAP. Try again later.",
+          e);
+    }
+  }
+
+  /** Reads the marks of Active Directory, of FreeIPA and 389 Directory Server, and of OpenLDAP. */
+  private static boolean isDisabled(SearchResultEntry entry) {
+    Long flags = entry.getAttributeValueAsLong("userAccountControl");
+    return (flags != null && (flags & 2) != 0)
+        || "true".equalsIgnoreCase(entry.getAttributeValue("nsAccountLock"))
+        || "000001010000Z".equals(entry.getAttributeValue("pwdAccountLockedTime"));
   }
 
   private void bindAsSearchAccount(LDAPConnection connection) throws LDAPException {

@@ -11,4 +11,9 @@ import java.util.Set;
 public interface GroupProvider {
   /** Returns the groups of a user; empty if the user has none or is unknown. */
   Set<String> groupsOf(String user);
+
+  /** Returns whether an empty answer can also mean that the lookup has failed. */
+  default boolean hidesFailures() {
+    return false;
+  }
 }

@@ -22,11 +22,24 @@ public final class HadoopGroupProvider implements GroupProvider {
   private static final int CACHE_SECONDS = 2;
 
   private final Groups groups;
+  private final boolean hidesFailures;
 
   public HadoopGroupProvider(Configuration configuration) {
     Configuration shortCacheConfiguration = new Configuration(configuration);
     HadoopDefaults.setUnlessConfigured(shortCacheConfiguration, CACHE_SECONDS_KEY, CACHE_SECONDS);
     this.groups = new Groups(shortCacheConfiguration);
+    this.hidesFailures =
+        !FileGroupMapping.class
+            .getName()
+            .equals(configuration.getTrimmed("hadoop.security.group.mapping"));
+  }
+
+  /**
+   * Hadoop's mappings for LDAP and for the operating system log a failure, and return no groups.
+   */
+  @Override
+  public boolean hidesFailures() {
+    return hidesFailures;
   }
 
   @Override

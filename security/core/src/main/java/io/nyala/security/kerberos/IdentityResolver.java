@@ -10,6 +10,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +24,7 @@ public final class IdentityResolver {
   private final PrincipalMapping principalMapping;
   private final GroupProvider groupProvider;
   private final ProxyRules proxyRules;
+  private final Set<String> usersWithGroups = ConcurrentHashMap.newKeySet();
 
   public IdentityResolver(
       PrincipalMapping principalMapping, GroupProvider groupProvider, ProxyRules proxyRules) {
@@ -181,15 +183,31 @@ public final class IdentityResolver {
    * may answer from its cache.
    *
    * @throws NyalaException AUTHENTICATION_FAILED if the groups cannot be looked up. Without the
-   *     groups, the user's privileges cannot be determined.
+   *     groups, the user's privileges cannot be determined. ACCESS_DENIED if the user has lost all
+   *     groups.
    */
   public UserIdentity withCurrentGroups(UserIdentity identity) {
     Set<String> groupNames = lookUpAndValidateGroups(identity.user());
     return groupNames.equals(identity.groups()) ? identity : identity.withGroups(groupNames);
   }
 
+  /** Returns a user who need not exist any more. Do not give access to the result. */
+  public UserIdentity describe(String user) {
+    return new UserIdentity(user, user, groupProvider.groupsOf(user), "");
+  }
+
   private Set<String> lookUpAndValidateGroups(String user) {
     Set<String> groupNames = groupProvider.groupsOf(user);
+    if (!groupNames.isEmpty()) {
+      usersWithGroups.add(user);
+    } else if (groupProvider.hidesFailures() && usersWithGroups.contains(user)) {
+      // Without groups, the user would keep the grants by name, and escape the masks of groups.
+      throw new NyalaException(
+          ErrorCode.ACCESS_DENIED,
+          "User "
+              + user
+              + " has lost all groups: the account was deleted, or the directory does not answer. Try again later, or ask an administrator to add the user to a group.");
+    }
     for (String name : groupNames) {
       if (!SafeNames.isSafeGroup(name)) {
         throw new NyalaException(

@@ -11,6 +11,7 @@ import io.nyala.spi.config.SiteConfiguration;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
@@ -132,5 +133,29 @@ class LdapDirectoryTest {
     String[] missing = {"nyala.ldap.groups.required", "absent", "nyala.ldap.groups.nested", "true"};
     assertThatThrownBy(() -> ldap(missing).authenticate("alice", "of-alice"))
         .isInstanceOf(RefusedException.class);
+  }
+
+  @Test
+  void onlyAccountsThatAnAdministratorHasDisabledAreRefused() throws Exception {
+    LdapDirectory accounts = ldap("nyala.ldap.url", "ldap://127.0.0.1:" + server.getListenPort());
+    List<String> marks =
+        List.of(
+            "userAccountControl: 514",
+            "nsAccountLock: TRUE",
+            "pwdAccountLockedTime: 000001010000Z",
+            "userAccountControl: 512",
+            "pwdAccountLockedTime: 20260101000000Z");
+    for (int i = 0; i < marks.size(); i++) {
+      server.add(
+          "dn: uid=u" + i + ",ou=people,dc=test",
+          "objectClass: person",
+          "uid: u" + i,
+          marks.get(i));
+    }
+    for (String user : List.of("u0", "u1", "u2")) {
+      assertThatThrownBy(() -> accounts.requireNotDisabled(user))
+          .hasMessageContaining("is disabled");
+    }
+    List.of("u3", "u4", "alice", "service").forEach(accounts::requireNotDisabled);
   }
 }

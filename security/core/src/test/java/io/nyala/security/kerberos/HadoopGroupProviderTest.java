@@ -1,9 +1,13 @@
 package io.nyala.security.kerberos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.spi.security.UserIdentity;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -51,5 +55,38 @@ class HadoopGroupProviderTest {
     System.out.println("a group change took " + took.toMillis() + " ms");
     // two seconds on a machine that has time; five minutes by Hadoop's own default
     assertThat(took).isLessThan(Duration.ofMinutes(1));
+  }
+
+  @Test
+  void aUserWhoseGroupsVanishIsRefusedUntilTheyReturn() {
+    Map<String, Set<String>> directory = new HashMap<>(Map.of("alice", Set.of("masked")));
+    GroupProvider provider =
+        new GroupProvider() {
+          @Override
+          public Set<String> groupsOf(String user) {
+            return directory.getOrDefault(user, Set.of());
+          }
+
+          @Override
+          public boolean hidesFailures() {
+            return new HadoopGroupProvider(new Configuration()).hidesFailures();
+          }
+        };
+    IdentityResolver identities =
+        new IdentityResolver(
+            PrincipalMapping.parse("DEFAULT", "R"),
+            provider,
+            ProxyRules.of(new Configuration(false)));
+    UserIdentity alice = identities.identify("alice@R", "");
+
+    directory.clear();
+    assertThatThrownBy(() -> identities.withCurrentGroups(alice))
+        .hasMessageContaining("lost all groups");
+    assertThatThrownBy(() -> identities.identify("alice@R", ""))
+        .hasMessageContaining("lost all groups");
+    assertThat(identities.describe("alice").groups()).isEmpty();
+    assertThat(identities.identify("service@R", "").groups()).isEmpty();
+    directory.put("alice", Set.of("masked"));
+    assertThat(identities.withCurrentGroups(alice)).isEqualTo(alice);
   }
 }

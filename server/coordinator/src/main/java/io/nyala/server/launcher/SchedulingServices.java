@@ -1,6 +1,8 @@
 package io.nyala.server.launcher;
 
 import io.nyala.engine.cluster.zookeeper.ZooKeeperConnection;
+import io.nyala.security.authentication.LdapDirectory;
+import io.nyala.security.authentication.LdapKeys;
 import io.nyala.security.kerberos.IdentityResolver;
 import io.nyala.security.ranger.PolicyEnforcement;
 import io.nyala.server.access.MonitoringAccess;
@@ -19,6 +21,7 @@ import io.nyala.server.session.SessionRegistry;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.storage.CoordinatorStorage;
 import java.time.Clock;
+import java.util.Optional;
 
 /**
  * Connects the scheduler of recurring queries (scheduled queries) to the other parts of a
@@ -29,6 +32,7 @@ final class SchedulingServices {
   private final CoordinatorStorage storage;
   private final PolicyEnforcement policies;
   private final Clock clock;
+  private final Optional<LdapDirectory> directory;
 
   /**
    * Opens the stores of scheduled queries, and adds the system tables about scheduled queries to
@@ -44,6 +48,10 @@ final class SchedulingServices {
     this.storage = storage;
     this.policies = policies;
     this.clock = clock;
+    this.directory =
+        configuration.get(LdapKeys.URLS).isBlank()
+            ? Optional.empty()
+            : Optional.of(LdapDirectory.of(configuration));
     this.schedules =
         new Schedules(
             storage.scheduledQueries(config.namespace()),
@@ -74,7 +82,14 @@ final class SchedulingServices {
       IdentityResolver identities) {
     return ScheduleRunner.start(
         schedules,
-        new RunSessions(sessions, operations, identities::withCurrentGroups, policies.loginAudit()),
+        new RunSessions(
+            sessions,
+            operations,
+            owner -> {
+              directory.ifPresent(accounts -> accounts.requireNotDisabled(owner.user()));
+              return identities.withCurrentGroups(owner);
+            },
+            policies.loginAudit()),
         coordinator);
   }
 
@@ -84,7 +99,7 @@ final class SchedulingServices {
     return new VisibleSchedules(
         schedules,
         access,
-        identities::withCurrentGroups,
+        owner -> identities.describe(owner.user()),
         (viewer, queryId) -> history.viewFor(viewer).find(queryId));
   }
 }

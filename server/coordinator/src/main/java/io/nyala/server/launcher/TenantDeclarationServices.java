@@ -128,8 +128,7 @@ final class TenantDeclarationServices implements AutoCloseable {
     CoordinatorStorage storage = parts.storage();
     OperationService operations = parts.operations();
     Clock clock = Clock.systemUTC();
-    Function<String, UserIdentity> identities =
-        user -> parts.identities().withCurrentGroups(new UserIdentity(user, user, Set.of(), ""));
+    Function<String, UserIdentity> identities = parts.identities()::describe;
     TenantDatabases databases =
         new TenantDatabases(
             storage.catalog().metastore(),

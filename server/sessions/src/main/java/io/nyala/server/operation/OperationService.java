@@ -639,7 +639,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
    * long as the access policies and the user's groups stay the same.
    *
    * @param refreshGroups replaces the groups in a user's identity by the current ones. If the
-   *     function throws, the session keeps its previous groups
+   *     function throws, the session keeps its previous groups; ACCESS_DENIED stops the operation
    */
   public void recheckPrivileges(UnaryOperator<UserIdentity> refreshGroups) {
     for (Operation operation : unclosedOperations()) {
@@ -654,6 +654,9 @@ public final class OperationService implements RunningQueries, AutoCloseable {
       operation.session().renewIdentity(refreshGroups);
     } catch (RuntimeException e) {
       LOG.debug("Cannot look up the groups of {}", operation.session().identity().user(), e);
+      if (e instanceof NyalaException error && error.code() == ErrorCode.ACCESS_DENIED) {
+        stopper.stop(operation, error);
+      }
     }
     try {
       operation.recheckPrivileges();
