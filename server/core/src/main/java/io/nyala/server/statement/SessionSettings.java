@@ -145,6 +145,11 @@ public final class SessionSettings {
     start.defaults = Map.copyOf(defaults);
   }
 
+  /** Returns the values to which RESET returns. */
+  public Map<String, String> resetValues() {
+    return start.defaults;
+  }
+
   /** Returns the warnings about settings that came without a SET statement. Each comes once. */
   public List<String> takeWarnings() {
     List<String> warnings = new ArrayList<>(overrideWarnings);

@@ -29,6 +29,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.zip.DeflaterOutputStream;
@@ -149,14 +150,18 @@ final class SessionCodec {
               new ChangedTables(
                   in.readLong(),
                   in.readLong(),
-                  readMap(in, SessionCodec::readName, DataInputStream::readLong)));
+                  readMap(in, SessionCodec::readName, DataInputStream::readLong)),
+              Optional.empty());
       return in.read() < 0 ? state : readAdditions(in, state);
     } catch (IOException e) {
       throw TakeoverErrors.unknownFormat();
     }
   }
 
-  /** Writes the files and the dialects of macros. Older versions neither read nor write them. */
+  /**
+   * Writes the files, the dialects of macros and the values for RESET. Older versions neither read
+   * nor write them.
+   */
   private static void writeAdditions(DataOutputStream out, SessionState state) throws IOException {
     out.writeByte(1);
     writeAll(out, state.files(), SessionCodec::writeFile);
@@ -168,6 +173,11 @@ final class SessionCodec {
         state.macros(),
         SessionCodec::writeString,
         (stream, macro) -> writeString(stream, macro.settings().dialect().name()));
+    if (state.resetValues().isPresent()) {
+      out.writeByte(1);
+      writeMap(
+          out, state.resetValues().get(), SessionCodec::writeString, SessionCodec::writeString);
+    }
   }
 
   private static SessionState readAdditions(DataInputStream in, SessionState state)
@@ -198,7 +208,10 @@ final class SessionCodec {
         Map.copyOf(macros),
         state.preparedStatements(),
         state.temporaryTables(),
-        state.changedTables());
+        state.changedTables(),
+        in.read() < 0
+            ? Optional.empty()
+            : Optional.of(readMap(in, SessionCodec::readString, SessionCodec::readString)));
   }
 
   private static void writeFile(DataOutputStream out, ResourceLocation file) throws IOException {

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -25,6 +26,7 @@ import java.util.Set;
  *
  * @param temporaryTables the temporary tables, keyed by the names that the user writes in SQL
  * @param changedTables the tables that statements of this session have changed
+ * @param resetValues the settings to which RESET returns; empty in the record of an older version
  */
 record SessionState(
     String database,
@@ -37,7 +39,8 @@ record SessionState(
     Map<String, MacroSource> macros,
     Map<String, PreparedText> preparedStatements,
     Map<TableName, ExportedTable> temporaryTables,
-    ChangedTables changedTables) {
+    ChangedTables changedTables,
+    Optional<Map<String, String>> resetValues) {
 
   /** A temporary table's internal name and its serialized metadata. */
   record ExportedTable(TableName generatedName, ByteBuffer metadata) {}
@@ -64,7 +67,8 @@ record SessionState(
         session.definitions().macroSources(),
         session.definitions().preparedStatements(),
         Map.copyOf(tables),
-        session.changedTables());
+        session.changedTables(),
+        Optional.of(session.settings().resetValues()));
   }
 
   List<TableName> generatedTableNames() {
@@ -79,6 +83,7 @@ record SessionState(
     SessionState old = of(session, storage);
     session.useDatabase(database);
     session.useRoles(roles);
+    resetValues.ifPresent(session.settings()::resetTo);
     session.restoreChangedTables(changedTables);
     for (String key : changedKeys(old.settings, settings)) {
       session.settings().reset(List.of(key));

@@ -3,10 +3,13 @@ package io.nyala.server.session.takeover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.planner.Planner;
 import io.nyala.planner.grammar.hive.ParseSettings;
 import io.nyala.planner.parser.PreparedText;
 import io.nyala.server.session.ChangedTables;
+import io.nyala.server.session.Session;
 import io.nyala.server.statement.SessionDefinitions.MacroSource;
+import io.nyala.server.takeover.InMemorySessionStorage;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.function.ResourceKind;
@@ -15,9 +18,11 @@ import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.session.SqlDialect;
 import io.nyala.storage.metastore.StoredFunction;
 import java.nio.ByteBuffer;
+import java.time.Clock;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -56,7 +61,8 @@ class SessionFormatTest {
               new TableName("sales", "t"),
               new SessionState.ExportedTable(
                   new TableName("tmp", "t1"), ByteBuffer.wrap(new byte[] {1, 2}))),
-          new ChangedTables(5, 2, Map.of(new TableName("sales", "orders"), 4L)));
+          new ChangedTables(5, 2, Map.of(new TableName("sales", "orders"), 4L)),
+          Optional.empty());
 
   @Test
   void readsFormat1() {
@@ -97,7 +103,8 @@ class SessionFormatTest {
             Map.of("m", new MacroSource("text", new ParseSettings(false, true, SqlDialect.IMPALA))),
             Map.of(),
             Map.of(),
-            STATE.changedTables());
+            STATE.changedTables(),
+            Optional.empty());
     assertThat(SessionCodec.decodeState(SessionCodec.encodeState(state))).isEqualTo(state);
   }
 
@@ -108,5 +115,18 @@ class SessionFormatTest {
     assertThatThrownBy(() -> SessionCodec.decode(later))
         .isInstanceOf(NyalaException.class)
         .hasMessage(TakeoverErrors.unknownFormat().getMessage());
+  }
+
+  @Test
+  void resetAfterAMoveReturnsToTheDialectInWhichTheSessionBegan() {
+    SessionStorage storage = new InMemorySessionStorage(Set.of());
+    Session first = Session.withoutClient(USER, "sales", Clock.systemUTC());
+    Session moved = Session.withoutClient(USER, "default", Clock.systemUTC());
+    moved.settings().resetTo(Map.of(SqlDialect.SETTING, "impala"));
+
+    SessionCodec.decodeState(SessionCodec.encodeState(SessionState.of(first, storage)))
+        .applyTo(moved, storage, new Planner());
+    moved.settings().reset(List.of());
+    assertThat(moved.settings().dialect()).isEqualTo(SqlDialect.HIVE);
   }
 }
