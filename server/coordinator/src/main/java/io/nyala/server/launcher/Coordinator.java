@@ -430,6 +430,7 @@ public final class Coordinator implements AutoCloseable {
                     operations,
                     planner,
                     new TakeoverLogin(identities, policies.loginAudit()),
+                    tenants,
                     System::nanoTime)));
     ResultStore results =
         closeOnShutdown(

@@ -27,6 +27,7 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.tenant.Tenants;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.metastore.model.Constraint;
 import io.nyala.storage.metastore.model.TableSummary;
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.crypto.spec.SecretKeySpec;
@@ -148,6 +150,7 @@ public final class TestEndpoint implements AutoCloseable {
                 operations,
                 new Planner(),
                 new TakeoverLogin(setup.identities(), audit),
+                new Tenants(user -> Set.of()),
                 setup.nanoTime()));
     metadata = new MetadataService(catalog, new HidesSecrets(), List.of("abs", "lower", "upper"));
     calls =

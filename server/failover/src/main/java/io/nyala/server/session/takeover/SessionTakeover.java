@@ -13,6 +13,7 @@ import io.nyala.server.store.SharedStore;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.tenant.Tenants;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +85,7 @@ public final class SessionTakeover implements AutoCloseable {
       OperationService operations,
       Planner planner,
       TakeoverLogin login,
+      Tenants tenants,
       LongSupplier nanoTime) {}
 
   private SessionTakeover(TakeoverConfig config, TakeoverServices parts) {
@@ -101,7 +103,7 @@ public final class SessionTakeover implements AutoCloseable {
                 parts.store(), config.leaseDuration(), nanoTime, this::onReleaseRequest),
             parts.operations().takeovers(),
             parts.planner(),
-            new StateBudget(config.budgetBytes()),
+            new StateBudget(config.budgetBytes(), parts.tenants()),
             new CatchUpWait(config.outageWait().dividedBy(2), nanoTime));
     this.abandonedSessions =
         new AbandonedSessionSweeper(context, sessionsByKey::containsKey, nanoTime);

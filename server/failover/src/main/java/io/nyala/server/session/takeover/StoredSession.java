@@ -42,11 +42,13 @@ final class StoredSession {
   private final Set<String> keepMarkers = new HashSet<>();
   private volatile SessionState state;
   private volatile Contents contents = NO_CONTENTS;
+  private final StateBudget.Payer payer;
   private long reservedBudgetBytes;
 
   StoredSession(Session session, TakeoverContext context) {
     this.session = session;
     this.context = context;
+    this.payer = context.budget().payerOf(session.identity(), session.currentDatabase());
     this.state = SessionState.of(session, context.storage());
   }
 
@@ -125,7 +127,7 @@ final class StoredSession {
    */
   private boolean tryReserveBudget(int stateBytes) {
     long bytes = stateBytes <= MAX_UNCOUNTED_STATE_BYTES ? 0 : stateBytes;
-    if (!context.budget().tryReserve(session.identity().user(), bytes - reservedBudgetBytes)) {
+    if (!context.budget().tryReserve(payer, bytes - reservedBudgetBytes)) {
       return false;
     }
     reservedBudgetBytes = bytes;
