@@ -3,6 +3,7 @@ package io.nyala.server.history;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nyala.security.audit.StatementRecording;
 import io.nyala.semantics.json.JsonWriter;
+import io.nyala.server.statement.StatementSecrets;
 import java.util.Map;
 
 /**
@@ -26,9 +27,17 @@ record StoredQuery(QueryRecord query, long profileOffset, int profileBytes, long
 
   static StoredQuery read(JsonNode line) {
     return new StoredQuery(
-        QueryRecordJson.read(line),
+        withoutSecrets(QueryRecordJson.read(line)),
         line.path("profile_offset").asLong(),
         line.path("profile_bytes").asInt(),
         line.path("operators_end").asLong());
+  }
+
+  /** Hides the secrets that older versions have stored. The error message may quote them too. */
+  private static QueryRecord withoutSecrets(QueryRecord query) {
+    String text = StatementSecrets.hideSecretsAndSetValues(query.statement());
+    return text.equals(query.statement())
+        ? query
+        : query.toBuilder().statement(text).errorMessage("").build();
   }
 }

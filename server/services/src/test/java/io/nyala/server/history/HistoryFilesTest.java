@@ -4,6 +4,8 @@ import static io.nyala.planner.testing.TestAccessControl.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nyala.security.audit.StatementRecording;
 import io.nyala.server.history.HistoryCluster.Member;
 import io.nyala.server.store.SharedStore;
 import java.io.IOException;
@@ -245,5 +247,19 @@ final class HistoryFilesTest {
     assertThat(files("-excess.queries")).isNotEmpty();
     assertThat(member.as("ann").countByState(0).byState())
         .containsEntry(StatementState.FINISHED, 3L);
+  }
+
+  @Test
+  void secretsInOldRecordsAreHiddenWhenTheyAreRead() {
+    QueryRecord old =
+        QueryRecord.builder("q", "ann", 1)
+            .statement("alter table t set tblproperties ('password' = hunter2)")
+            .errorMessage("cannot recognize hunter2")
+            .build();
+    var line =
+        new ObjectMapper().valueToTree(QueryRecordJson.toJsonMembers(old, StatementRecording.NONE));
+    assertThat(StoredQuery.read(line).toString())
+        .contains("alter table t")
+        .doesNotContain("hunter2");
   }
 }
