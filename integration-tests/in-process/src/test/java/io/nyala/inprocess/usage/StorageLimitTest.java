@@ -302,6 +302,7 @@ final class StorageLimitTest {
 
   @Test
   void stoppedIcebergWriteLeavesNoTrace() throws Exception {
+    limit(OptionalLong.empty(), OptionalLong.empty()); // Else CREATE measures the empty tenant.
     sql(
         "create table ice (s string) stored by iceberg tblproperties ('write.parquet.row-group-size-bytes' = '1000000', 'write.parquet.compression-codec' = 'uncompressed')");
     long before = measured().bytes();
@@ -443,8 +444,7 @@ final class StorageLimitTest {
     assertThat(admin.ask(insert).error())
         .contains("tenant " + name, "which is 1 file.", "The tenant uses 1 file");
     assertThat(writer.ask(insert).error()).contains("which is 1 file.").doesNotContain("uses");
-    assertThat(writer.ask("create temporary table " + name + ".x as select 1 i").error())
-        .startsWith("STORAGE_LIMIT");
+    assertThat(writer.ask("create temporary table " + name + ".x as select 1 i").error()).isEmpty();
     assertThat(writer.ask("create temporary table default.x as select 1 i").error()).isEmpty();
     assertThat(admin.ask(describe).text())
         .contains("nyala.tenant.max.bytes=1048576", "nyala.tenant.used.bytes=33000");
@@ -502,5 +502,40 @@ final class StorageLimitTest {
               "FILE_SYSTEM_QUOTA The write would exceed the HDFS space quota of /warehouse,")
           .doesNotContain("512");
     }
+  }
+
+  @Test
+  void theLimitOnFilesAlsoLimitsDirectories() {
+    limit(OptionalLong.empty(), OptionalLong.of(3));
+    sql("create table t (s string) partitioned by (p int)");
+    String add = "alter table t add if not exists partition (p = 1) partition (p = 2)";
+    refused(add + " partition (p = 3)");
+    sql(add, add);
+    refused("create table u (s string)");
+    limit(OptionalLong.empty(), OptionalLong.of(2));
+    refused("insert overwrite table t partition (p = 3) " + ROWS + " where i < 0");
+    sql("drop table t", "create table u (s string)");
+  }
+
+  @Test
+  void aPartitionThatExistsIsNotCountedAgain() throws IOException {
+    writeFile(path("outside"), 1_000);
+    String add =
+        "alter table t add if not exists partition (p = 1) location '" + location("outside") + "'";
+    sql("create external table t (s string) partitioned by (p int)", add, add);
+    assertThat(counted().bytes()).isEqualTo(1_000);
+  }
+
+  @Test
+  void icebergMetadataMustFit() {
+    String property = " tblproperties ('note' = '" + "x".repeat(30_000) + "')";
+    limit(50_000);
+    sql("create table ice (s string) stored by iceberg", "alter table ice set" + property);
+    refused(
+        "alter table ice add columns (i int)",
+        "alter table ice set tblproperties ('a' = 'b')",
+        "create table ice2 (s string) stored by iceberg" + property);
+    assertThat(measured().bytes()).isLessThan(50_000);
+    sql("alter table ice set tblproperties ('external.table.purge' = 'true')", "drop table ice");
   }
 }

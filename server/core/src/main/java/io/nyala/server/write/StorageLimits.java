@@ -7,6 +7,7 @@ import io.nyala.storage.write.FileTotals;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -62,6 +63,24 @@ public interface StorageLimits {
       StatementContext context,
       TableName table,
       Supplier<List<String>> directories,
+      Runnable change) {
+    change.run();
+  }
+
+  /** Counts the directories that DDL is about to create for a table, or refuses them. */
+  default void addDirectories(StatementContext context, TableName table, IntSupplier count) {}
+
+  /**
+   * Runs a change that writes a new version of a table's metadata file, if that file fits.
+   *
+   * @param formerFile the location of the current version; empty for a new table
+   * @param addedBytes an estimate of how much larger the new version is
+   */
+  default void addMetadataFile(
+      StatementContext context,
+      TableName table,
+      String formerFile,
+      long addedBytes,
       Runnable change) {
     change.run();
   }

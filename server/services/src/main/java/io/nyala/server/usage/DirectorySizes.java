@@ -29,6 +29,7 @@ final class DirectorySizes {
 
   private final HdfsAccess hdfs;
   private int unreadableCount;
+  private long directoryCount;
 
   DirectorySizes(HdfsAccess hdfs) {
     this.hdfs = hdfs;
@@ -37,6 +38,11 @@ final class DirectorySizes {
   /** Returns the number of directories that were left out, because they cannot be read. */
   int unreadableCount() {
     return unreadableCount;
+  }
+
+  /** Returns the number of directories below those that were measured. */
+  long directoryCount() {
+    return directoryCount;
   }
 
   FileTotals of(Collection<String> directories) {
@@ -103,10 +109,11 @@ final class DirectorySizes {
     }
   }
 
-  private static FileTotals summarize(HdfsAccess access, Path path) throws IOException {
+  private FileTotals summarize(HdfsAccess access, Path path) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
         ContentSummary summary = access.fileSystem(path).getContentSummary(path);
+        directoryCount += Math.max(0, summary.getDirectoryCount() - 1);
         return new FileTotals(summary.getLength(), summary.getFileCount());
       } catch (FileNotFoundException e) {
         // File systems other than HDFS list recursively, and fail if any entry vanishes meanwhile.

@@ -150,6 +150,10 @@ final class StatementMeter implements StorageLimits.Meter {
     }
 
     void add(OpenTarget open) {
+      // A write without rows can still create the directory of a partition.
+      if (open.target().table().isPartitioned() && !freesSpace(open, FileTotals.ZERO)) {
+        account.addDirectories(0);
+      }
       targets.add(open);
       replaceable = null;
     }

@@ -9,6 +9,7 @@ import io.nyala.spi.tenant.Tenant;
 import io.nyala.storage.write.FileTotals;
 import java.time.InstantSource;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -97,6 +98,37 @@ final class TenantAccount {
     if (!record.reservations.containsKey(reservationId)) {
       throw refusal(record, checked, FileTotals.ZERO);
     }
+  }
+
+  /**
+   * Counts new directories. The limit on files applies to them separately.
+   *
+   * @param count 0 for a write, which is refused only if the tenant is already over the limit
+   */
+  void addDirectories(int count) {
+    long limit = tenant.maxFiles().orElse(Long.MAX_VALUE);
+    if ((count == 0 && cached().directories <= limit) || tryAddDirectories(count, limit)) {
+      return;
+    }
+    var unused = requiringUsage(() -> measurer.measure(tenant, Uncommitted.NONE, false));
+    if (!tryAddDirectories(count, limit)) {
+      throw new NyalaException(
+          ErrorCode.STORAGE_LIMIT,
+          "Nothing was written: the statement would exceed the limit of tenant %s, which is %d directories. Drop tables or partitions, or ask a platform administrator to raise \"files\" in the tenant's declaration"
+              .formatted(tenant.name(), limit));
+    }
+  }
+
+  private boolean tryAddDirectories(int count, long limit) {
+    AtomicBoolean fits = new AtomicBoolean();
+    Predicate<UsageRecord> addition =
+        record -> {
+          fits.set(record.isMeasuredFor(tenant) && record.directories + count <= limit);
+          record.directories += fits.get() ? count : 0;
+          return fits.get();
+        };
+    runRequiringUsage(() -> store.update(tenant, addition));
+    return fits.get();
   }
 
   private boolean addReservation(UsageRecord record) {

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -63,6 +64,9 @@ record TenantStorageLimits(
       account(context.session(), payer.get())
           .runRequiringUsage(() -> directories.addTemporaryTable(payer.get(), table));
     }
+    if (createdName.isPresent()) {
+      payer.ifPresent(tenant -> account(context.session(), tenant).addDirectories(0));
+    }
     return payer;
   }
 
@@ -73,7 +77,8 @@ record TenantStorageLimits(
     }
     TableName written =
         createdName.orElseGet(() -> session.temporaryTables().userVisibleName(table));
-    return tenants.ofDatabase(written.database()).or(() -> tenantsOf(session).findFirst());
+    // Anybody who sees a database can create a temporary table in it, so only members count.
+    return tenants.ofSession(session.identity(), written.database());
   }
 
   /** Returns the user's tenants, beginning with those in which the user has the highest role. */
@@ -152,6 +157,10 @@ record TenantStorageLimits(
     }
     FileTotals added =
         account.requiringUsage(() -> sizeOfNew(context, owner.get(), table, adopted));
+    runWithRoom(account, added, change);
+  }
+
+  private static void runWithRoom(TenantAccount account, FileTotals added, Runnable change) {
     boolean succeeded = false;
     account.reserve(added, added, Uncommitted.NONE);
     try {
@@ -184,6 +193,39 @@ record TenantStorageLimits(
     added.all().stream().filter(known::covers).forEach(shared::add);
     known.all().stream().filter(added::covers).forEach(shared::add);
     return size.minus(sizes.of(shared.all())).atLeastZero();
+  }
+
+  @Override
+  public void addDirectories(StatementContext context, TableName table, IntSupplier count) {
+    ownerOf(context.session(), table, Optional.of(table))
+        .filter(tenant -> tenant.maxFiles().isPresent())
+        .ifPresent(
+            tenant -> {
+              int added = count.getAsInt();
+              if (added > 0) {
+                account(context.session(), tenant).addDirectories(added);
+              }
+            });
+  }
+
+  @Override
+  public void addMetadataFile(
+      StatementContext context,
+      TableName table,
+      String formerFile,
+      long addedBytes,
+      Runnable change) {
+    Optional<Tenant> owner = tenants.ofDatabase(table.database()).filter(UsageRecord::hasLimit);
+    if (owner.isEmpty()) {
+      change.run();
+      return;
+    }
+    TenantAccount account = account(context.session(), owner.get());
+    long copied =
+        formerFile.isEmpty()
+            ? 0
+            : account.requiringUsage(() -> new DirectorySizes(hdfs).of(formerFile)).bytes();
+    runWithRoom(account, new FileTotals(copied + addedBytes, 1), change);
   }
 
   @Override

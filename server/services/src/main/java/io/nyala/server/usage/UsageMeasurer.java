@@ -167,6 +167,7 @@ final class UsageMeasurer {
               // The first measurement also fills caches, so its duration says little.
               record.measureMillis = record.measurements == 0 ? 0 : record.measuredAt - start;
               record.measurements++;
+              record.directories = sizes.directoryCount();
               record.unreadableDirectories = sizes.unreadableCount();
               record.databaseDirectories = ofDatabases;
               return true;

@@ -25,6 +25,9 @@ final class UsageRecord {
   /** The last measurement, and the changes that commits have reported since. */
   FileTotals usage = FileTotals.ZERO;
 
+  /** The measured directories, and those that DDL has announced since. */
+  long directories;
+
   /** The sum of all reported increases. A measurement adds the increases during its run. */
   FileTotals increases = FileTotals.ZERO;
 
