@@ -31,9 +31,9 @@ public final class MeasuredFiles extends LocalFiles {
     SUMMARIES.incrementAndGet();
     NOW.addAndGet(summaryMillis);
     ContentSummary.Builder summary = new ContentSummary.Builder();
-    long[] totals = new long[2];
+    long[] totals = new long[3];
     add(super.getFileStatus(path), totals);
-    return summary.length(totals[0]).fileCount(totals[1]).build();
+    return summary.length(totals[0]).fileCount(totals[1]).directoryCount(totals[2]).build();
   }
 
   private void add(FileStatus entry, long[] totals) throws IOException {
@@ -45,6 +45,7 @@ public final class MeasuredFiles extends LocalFiles {
       totals[1]++;
       return;
     }
+    totals[2]++;
     for (FileStatus child : super.listStatus(entry.getPath())) {
       add(child, totals);
     }

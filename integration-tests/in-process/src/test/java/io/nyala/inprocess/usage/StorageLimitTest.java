@@ -505,16 +505,24 @@ final class StorageLimitTest {
   }
 
   @Test
-  void theLimitOnFilesAlsoLimitsDirectories() {
-    limit(OptionalLong.empty(), OptionalLong.of(3));
+  void theLimitOnFilesAlsoLimitsDirectories() throws IOException {
     sql("create table t (s string) partitioned by (p int)");
+    // The local metastore creates no directories.
+    Files.createDirectories(database().resolve("t"));
+    limit(OptionalLong.empty(), OptionalLong.of(4));
     String add = "alter table t add if not exists partition (p = 1) partition (p = 2)";
     refused(add + " partition (p = 3)");
-    sql(add, add);
+    sql(add);
+    Files.createDirectories(database().resolve("t/p=1"));
+    Path last = Files.createDirectories(database().resolve("t/p=2"));
+    sql(add);
     refused("create table u (s string)");
-    limit(OptionalLong.empty(), OptionalLong.of(2));
-    refused("insert overwrite table t partition (p = 3) " + ROWS + " where i < 0");
-    sql("drop table t", "create table u (s string)");
+    limit(OptionalLong.empty(), OptionalLong.of(3));
+    String insert = "insert overwrite table t partition (p = 3) " + ROWS + " where i < 0";
+    refused(insert);
+    Files.delete(last);
+    Files.delete(last.resolveSibling("p=1")); // The write has added t/.nyala-staging.
+    sql(insert);
   }
 
   @Test

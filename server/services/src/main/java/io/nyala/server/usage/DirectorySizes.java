@@ -40,7 +40,7 @@ final class DirectorySizes {
     return unreadableCount;
   }
 
-  /** Returns the number of directories below those that were measured. */
+  /** Returns the number of measured directories, with their subdirectories. */
   long directoryCount() {
     return directoryCount;
   }
@@ -113,7 +113,7 @@ final class DirectorySizes {
     for (int attempt = 1; ; attempt++) {
       try {
         ContentSummary summary = access.fileSystem(path).getContentSummary(path);
-        directoryCount += Math.max(0, summary.getDirectoryCount() - 1);
+        directoryCount += summary.getDirectoryCount();
         return new FileTotals(summary.getLength(), summary.getFileCount());
       } catch (FileNotFoundException e) {
         // File systems other than HDFS list recursively, and fail if any entry vanishes meanwhile.

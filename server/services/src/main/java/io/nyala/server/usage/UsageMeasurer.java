@@ -151,7 +151,9 @@ final class UsageMeasurer {
     DirectorySet all = directories.all(tenant, ofDatabases);
     own.directories().forEach(directory -> all.add(directories.normalize(directory)));
     DirectorySizes sizes = new DirectorySizes(files.hdfs());
-    FileTotals measured = sizeWithoutStaging(all, sizes).minus(own.size()).atLeastZero();
+    DirectorySizes stagingSizes = new DirectorySizes(files.hdfs());
+    FileTotals measured =
+        sizeWithoutStaging(all, sizes, stagingSizes).minus(own.size()).atLeastZero();
     UsageRecord after =
         store.update(
             tenant,
@@ -167,7 +169,8 @@ final class UsageMeasurer {
               // The first measurement also fills caches, so its duration says little.
               record.measureMillis = record.measurements == 0 ? 0 : record.measuredAt - start;
               record.measurements++;
-              record.directories = sizes.directoryCount();
+              // Each staging directory was measured twice.
+              record.directories = sizes.directoryCount() - stagingSizes.directoryCount() / 2;
               record.unreadableDirectories = sizes.unreadableCount();
               record.databaseDirectories = ofDatabases;
               return true;
@@ -182,8 +185,8 @@ final class UsageMeasurer {
    * Leaves out the staging directories of running writes, which report their own size. Only what
    * was in such a directory both before and after the measurement is sure to be part of it.
    */
-  private FileTotals sizeWithoutStaging(DirectorySet all, DirectorySizes sizes) {
-    DirectorySizes stagingSizes = new DirectorySizes(files.hdfs());
+  private FileTotals sizeWithoutStaging(
+      DirectorySet all, DirectorySizes sizes, DirectorySizes stagingSizes) {
     Map<String, FileTotals> staged = new HashMap<>();
     catalog.commitLog().unfinishedEntries().stream()
         .filter(entry -> entry.state() == CommitState.INTENT)

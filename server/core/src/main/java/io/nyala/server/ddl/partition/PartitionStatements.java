@@ -49,6 +49,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,6 +168,8 @@ public final class PartitionStatements {
     List<String> keys = table.partitionColumns().stream().map(Column::name).toList();
     List<String> names =
         added.stream().map(one -> PartitionNames.buildName(keys, one.values())).toList();
+    Supplier<List<CatalogEditor.NewPartition>> missing =
+        () -> statement.ifNotExists() ? changeCompiler.withoutExisting(table, added, names) : added;
     return changeCompiler
         .withSharedLock(
             context,
@@ -181,10 +184,19 @@ public final class PartitionStatements {
                         each -> tableEditor.addColumnTags(table.name(), context.user(), each));
                     changeCompiler
                         .storageLimits()
+                        .addDirectories(
+                            context, table.name(), () -> table.isView() ? 0 : missing.get().size());
+                    changeCompiler
+                        .storageLimits()
                         .adopt(
                             context,
                             table.name(),
-                            () -> added.stream().flatMap(each -> each.location().stream()).toList(),
+                            () ->
+                                added.stream().allMatch(each -> each.location().isEmpty())
+                                    ? List.of()
+                                    : missing.get().stream()
+                                        .flatMap(each -> each.location().stream())
+                                        .toList(),
                             () ->
                                 catalogEditor
                                     .asUser(context.hdfsUser(table.name()))

@@ -31,6 +31,7 @@ import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.statement.TemporaryTables;
+import io.nyala.server.write.StorageLimits;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.SparkProperties;
@@ -296,10 +297,12 @@ public final class TableStatements {
           }
         };
     return CatalogStatementFactory.action(
-            () ->
-                changeCompiler
-                    .storageLimits()
-                    .adopt(context, name, () -> table.location().stream().toList(), store))
+            () -> {
+              StorageLimits limits = changeCompiler.storageLimits();
+              limits.addDirectories(
+                  context, name, () -> TemporaryMetastore.isTemporary(name) ? 0 : 1);
+              limits.adopt(context, name, () -> table.location().stream().toList(), store);
+            })
         .rehearsedAs(
             () -> {
               if (editor.createTable(table, ifNotExists)) {

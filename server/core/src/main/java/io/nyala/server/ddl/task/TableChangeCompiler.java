@@ -7,6 +7,7 @@ import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.write.StorageLimits;
+import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -19,6 +20,7 @@ import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.MetastoreTransactions;
 import io.nyala.storage.metastore.TableLock;
 import io.nyala.storage.metastore.client.CatalogOverlay;
+import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.service.CommitServices;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
@@ -27,9 +29,12 @@ import io.nyala.storage.table.TableFormats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,6 +85,19 @@ public final class TableChangeCompiler {
       marks.prepareRename(table.name(), target);
     }
     storageLimits.adopt(context, target, () -> directoriesOf(context, table), rename);
+  }
+
+  /** Leaves out the partitions that exist. {@code names} has their names, in the same order. */
+  public <T> List<T> withoutExisting(TableSnapshot table, List<T> partitions, List<String> names) {
+    List<String> keys = table.partitionColumns().stream().map(Column::name).toList();
+    Set<String> existing =
+        catalog.metastore().partitionsByNames(table.name(), names).stream()
+            .map(partition -> PartitionNames.buildName(keys, partition.getValues()))
+            .collect(Collectors.toSet());
+    return IntStream.range(0, names.size())
+        .filter(i -> !existing.contains(names.get(i)))
+        .mapToObj(partitions::get)
+        .toList();
   }
 
   private static List<String> directoriesOf(StatementContext context, TableSnapshot table) {
