@@ -14,7 +14,9 @@ import io.nyala.storage.iceberg.IcebergCatalog;
 import io.nyala.storage.iceberg.IcebergDefinition;
 import io.nyala.storage.iceberg.IcebergEdit;
 import io.nyala.storage.iceberg.IcebergSnapshot;
+import io.nyala.storage.iceberg.IcebergTables;
 import io.nyala.storage.snapshot.Catalog;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -22,7 +24,8 @@ import java.util.function.Consumer;
  * metadata files. Unlike {@link TableChangeCompiler}, this class does not lock the table, because
  * each Iceberg commit acquires its own lock.
  */
-record IcebergChangeCompiler(Catalog catalog, IcebergCatalog icebergCatalog) {
+record IcebergChangeCompiler(
+    Catalog catalog, IcebergCatalog icebergCatalog, TableChangeCompiler tableChanges) {
 
   /**
    * Returns the context for a statement's access to an Iceberg table: the HDFS user, the query id
@@ -38,6 +41,41 @@ record IcebergChangeCompiler(Catalog catalog, IcebergCatalog icebergCatalog) {
    * change.
    */
   CompiledStatement compile(
+      StatementContext context, TableSnapshot table, Consumer<IcebergEdit> change) {
+    return compile(context, table, Map.of(), change);
+  }
+
+  /**
+   * Returns a statement whose new metadata file, with further properties, must fit the storage
+   * limit.
+   */
+  CompiledStatement compile(
+      StatementContext context,
+      TableSnapshot table,
+      Map<String, String> properties,
+      Consumer<IcebergEdit> change) {
+    String file = table.parameters().getOrDefault(IcebergTables.METADATA_LOCATION_PARAMETER, "");
+    return compileRemoval(
+        context,
+        table,
+        edit ->
+            tableChanges
+                .storageLimits()
+                .addMetadataFile(
+                    context,
+                    table.name(),
+                    file,
+                    estimateAddedBytes(context, properties),
+                    () -> change.accept(edit)));
+  }
+
+  /** The statement's text stands for its columns and comments. A long text is cut. */
+  static long estimateAddedBytes(StatementContext context, Map<String, String> properties) {
+    return Math.max(context.access().statement().length(), properties.toString().length());
+  }
+
+  /** Returns a statement that helps to free space, and therefore works over the storage limit. */
+  CompiledStatement compileRemoval(
       StatementContext context, TableSnapshot table, Consumer<IcebergEdit> change) {
     return compileWithCaller(
         context,

@@ -9,6 +9,7 @@ import io.nyala.server.ddl.table.TableCreation;
 import io.nyala.server.ddl.table.TableStatements;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
+import io.nyala.server.ddl.task.TableChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
@@ -19,6 +20,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.iceberg.IcebergCaller;
 import io.nyala.storage.iceberg.IcebergCatalog;
 import io.nyala.storage.iceberg.IcebergDefinition;
 import io.nyala.storage.iceberg.IcebergProperties;
@@ -44,7 +46,8 @@ record IcebergCreation(
     CatalogEditor catalogEditor,
     TableFormats formats,
     IcebergCatalog icebergCatalog,
-    TableStatements tables)
+    TableStatements tables,
+    TableChangeCompiler tableChanges)
     implements TableCreation {
 
   @Override
@@ -272,10 +275,16 @@ record IcebergCreation(
     return CatalogStatementFactory.cancellableAction(
             cancellation -> {
               try {
-                icebergCatalog.create(
-                    IcebergChangeCompiler.createIcebergCaller(context, table.name(), cancellation),
-                    table,
-                    partitioning);
+                IcebergCaller caller =
+                    IcebergChangeCompiler.createIcebergCaller(context, table.name(), cancellation);
+                tableChanges
+                    .storageLimits()
+                    .addMetadataFile(
+                        context,
+                        table.name(),
+                        "",
+                        IcebergChangeCompiler.estimateAddedBytes(context, table.parameters()),
+                        () -> icebergCatalog.create(caller, table, partitioning));
               } catch (NyalaException e) {
                 if (!ifNotExists || e.code() != ErrorCode.TABLE_EXISTS) {
                   throw e;

@@ -134,10 +134,17 @@ public final class IcebergStatements {
       HdfsAccess hdfs,
       CatalogStatements statements) {
     IcebergFormat format = formats.get(IcebergFormat.class);
-    IcebergChangeCompiler icebergChanges = new IcebergChangeCompiler(catalog, format.catalog());
+    IcebergChangeCompiler icebergChanges =
+        new IcebergChangeCompiler(catalog, format.catalog(), statements.changeCompiler());
     TableStatements tables = statements.tableStatements();
     tables.addCreation(
-        new IcebergCreation(catalog, editors.catalogEditor(), formats, format.catalog(), tables));
+        new IcebergCreation(
+            catalog,
+            editors.catalogEditor(),
+            formats,
+            format.catalog(),
+            tables,
+            statements.changeCompiler()));
     statements.addKind(
         (registry, rewrites) -> {
           var iceberg =
@@ -314,12 +321,17 @@ public final class IcebergStatements {
           if (requiresUpdate) {
             context.require(UPDATE, table.name());
           }
-          return changeCompiler.compile(
-              context,
-              table,
+          Consumer<IcebergEdit> work =
               compiler
                   .apply(context, change)
-                  .andThen(edit -> edit.warnings().forEach(scope.listener()::warn)));
+                  .andThen(edit -> edit.warnings().forEach(scope.listener()::warn));
+          boolean freesSpace =
+              change instanceof ExpireSnapshots
+                  || change instanceof DeleteOrphanFiles
+                  || change instanceof DropBranchOrTag;
+          return freesSpace
+              ? changeCompiler.compileRemoval(context, table, work)
+              : changeCompiler.compile(context, table, work);
         });
   }
 

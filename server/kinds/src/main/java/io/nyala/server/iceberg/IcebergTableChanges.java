@@ -37,6 +37,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.storage.commit.log.CommitLog;
 import io.nyala.storage.iceberg.IcebergCaller;
 import io.nyala.storage.iceberg.IcebergCatalog;
+import io.nyala.storage.iceberg.IcebergEdit;
 import io.nyala.storage.iceberg.IcebergProperties;
 import io.nyala.storage.iceberg.IcebergSnapshot;
 import io.nyala.storage.iceberg.SnapshotEdits.PartitionCondition;
@@ -53,6 +54,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Compiles the common statements that change an Iceberg table, except those about columns. */
 record IcebergTableChanges(
@@ -64,6 +66,8 @@ record IcebergTableChanges(
     TableChangeCompiler metastoreChanges,
     IcebergChangeCompiler changeCompiler,
     TableStatements tables) {
+  private static final Set<String> DELETION_SWITCHES =
+      Set.of("external.table.purge", "gc.enabled", "write.metadata.delete-after-commit.enabled");
 
   /**
    * Compiles the rename of an Iceberg table. The directory must not move, because Iceberg's
@@ -124,8 +128,17 @@ record IcebergTableChanges(
     requireColumnAccess(context, table, set.properties().keySet());
     IcebergProperties.requireValid(table.name(), set.properties());
     TablePropertyChecks.requireChangeable(table, set.properties().keySet(), set.properties());
-    return changeCompiler.compile(
-        context, table, edit -> edit.definitionEdits().changeProperties(set.properties()));
+    Consumer<IcebergEdit> change =
+        edit -> edit.definitionEdits().changeProperties(set.properties());
+    boolean enablesDeletion =
+        set.properties().entrySet().stream()
+            .allMatch(
+                entry ->
+                    DELETION_SWITCHES.contains(entry.getKey())
+                        && entry.getValue().equalsIgnoreCase("true"));
+    return enablesDeletion
+        ? changeCompiler.compileRemoval(context, table, change)
+        : changeCompiler.compile(context, table, set.properties(), change);
   }
 
   CompiledStatement compileUnsetProperties(
@@ -171,7 +184,8 @@ record IcebergTableChanges(
       context.requireOnAllColumns(AccessAction.SELECT, table);
     }
     Map<String, Literal> partition = exactValues(table, statement.partition());
-    return changeCompiler.compile(context, table, edit -> edit.snapshotEdits().truncate(partition));
+    return changeCompiler.compileRemoval(
+        context, table, edit -> edit.snapshotEdits().truncate(partition));
   }
 
   /**
@@ -187,7 +201,7 @@ record IcebergTableChanges(
         statement.partitions().stream()
             .map(clause -> clause.stream().map(each -> toCondition(table, each)).toList())
             .toList();
-    return changeCompiler.compile(
+    return changeCompiler.compileRemoval(
         context, table, edit -> edit.snapshotEdits().dropPartitions(clauses));
   }
 
