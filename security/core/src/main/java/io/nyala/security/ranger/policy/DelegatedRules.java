@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItemRowFilterInfo;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerRowFilterPolicyItem;
 import org.apache.ranger.plugin.util.ServicePolicies;
 import org.apache.ranger.plugin.util.ServicePolicies.SecurityZoneInfo;
 import org.jspecify.annotations.Nullable;
@@ -91,5 +93,27 @@ public final class DelegatedRules {
       RangerPolicyItem item, String kind, List<String> names, Set<Rule> rules) {
     return new ArrayList<>(
         names.stream().filter(name -> !rules.contains(Rule.of(item, kind, name))).toList());
+  }
+
+  /**
+   * Gives delegated exemptions the empty row filter that a Ranger Admin omits. Ranger's engine
+   * would skip the rest of their policy without reporting it, and with it the platform's rules
+   * there.
+   */
+  static void completeExemptions(RangerPolicy policy) {
+    Set<Rule> delegated = DelegatedAuthors.delegatedRulesOf(policy);
+    for (RangerRowFilterPolicyItem item : policy.getRowFilterPolicyItems()) {
+      if ((item.getRowFilterInfo() == null || item.getRowFilterInfo().getFilterExpr() == null)
+          && Map.of("user", item.getUsers(), "group", item.getGroups(), "role", item.getRoles())
+              .entrySet()
+              .stream()
+              .anyMatch(
+                  kind ->
+                      kind.getValue().stream()
+                          .anyMatch(
+                              name -> delegated.contains(Rule.of(item, kind.getKey(), name))))) {
+        item.setRowFilterInfo(new RangerPolicyItemRowFilterInfo(""));
+      }
+    }
   }
 }

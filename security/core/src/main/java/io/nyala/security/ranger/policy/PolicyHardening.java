@@ -112,6 +112,7 @@ public final class PolicyHardening {
    */
   public boolean harden(RangerPolicy policy) {
     PolicyJson.fillAbsentLists(policy);
+    DelegatedRules.completeExemptions(policy);
     List<String> causes = new ArrayList<>();
     if (hasUnevaluableName(policy)) {
       causes.add("a macro ${{...}} or {OWNER} in a resource name");
