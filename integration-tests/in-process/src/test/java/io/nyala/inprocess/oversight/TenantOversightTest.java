@@ -22,10 +22,13 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks what the members of several tenants see of each other, after random statements.
@@ -35,6 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
  * properties {@code nyala.test.tenants}, {@code nyala.test.statements} and {@code nyala.test.seed}
  * make the test longer.
  */
+@ParameterizedClass(name = "with Ranger: {0}")
+@ValueSource(booleans = {false, true})
 final class TenantOversightTest {
   private static final int STATEMENTS = Integer.getInteger("nyala.test.statements", 24);
   private static final boolean IS_LONG = System.getProperty("nyala.test.statements") != null;
@@ -137,9 +142,11 @@ final class TenantOversightTest {
   /** The markers that each user has typed, and may therefore see again. */
   private final Map<String, Set<String>> typed = new HashMap<>();
 
-  @BeforeAll
-  static void start(@TempDir Path directory) throws Exception {
-    cluster = new TenantCluster(directory);
+  @Parameter boolean withRanger;
+
+  @BeforeParameterizedClassInvocation
+  static void start(boolean withRanger, @TempDir Path directory) throws Exception {
+    cluster = new TenantCluster(directory, withRanger);
     LETTERS.forEach(letter -> cluster.apply(declaration(letter)));
     for (String letter : LETTERS) {
       for (String sql :
@@ -174,7 +181,7 @@ final class TenantOversightTest {
     }
   }
 
-  @AfterAll
+  @AfterParameterizedClassInvocation
   static void stop() throws IOException {
     cluster.close();
   }
@@ -310,7 +317,9 @@ final class TenantOversightTest {
     for (int i = 0; i < STATEMENTS; i++) {
       queryIds.add(runRandomStatement(random, i));
     }
-    cluster.copyAuditOfPolicyAdmin();
+    if (!withRanger) {
+      cluster.copyAuditOfPolicyAdmin();
+    }
 
     for (String user : IS_LONG ? members() : List.of("boss_a", "boss_b", "writer_a", "reader_b")) {
       boolean isBoss = user.startsWith("boss");
@@ -561,11 +570,13 @@ final class TenantOversightTest {
   @Test
   void theAuditHasTheChangesOfTheTenantsPolicies() {
     String changes =
-        "select access, resource from sys.audit where restype = '@policyadmin' and requser like 'boss%'";
+        "select access, resource from sys.audit where restype in ('@policyadmin', '@grant') and requser like 'boss%'";
     assertThat(
             TestCluster.await(
                 () -> {
-                  cluster.copyAuditOfPolicyAdmin();
+                  if (!withRanger) {
+                    cluster.copyAuditOfPolicyAdmin();
+                  }
                   return cluster.rows("boss_a", changes).contains("zqamask");
                 }))
         .isTrue();

@@ -9,6 +9,7 @@ import io.nyala.security.ranger.policy.PolicyJson;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -18,20 +19,23 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the administrators of a team can do in SQL and by REST, and where their rights end. */
-final class SelfServiceTest {
+class SelfServiceTest {
   private static final String INQUIRY = "/nyala/v1/policies";
   private static final String HIDDEN = "that the platform or a tag hides from this user";
   @TempDir private static Path directory;
-  private static SelfServiceLab lab;
+  static SelfServiceLab lab;
+  private static boolean withRanger;
 
   @BeforeAll
-  static void start() throws Exception {
-    lab = new SelfServiceLab(directory);
+  static void start(TestInfo info) throws Exception {
+    withRanger = info.getTestClass().orElseThrow() != SelfServiceTest.class;
+    lab = new SelfServiceLab(directory, withRanger);
     lab.run("admin", "create table sales.plain (id int, ssn string, tags array<string>)");
   }
 
@@ -302,17 +306,23 @@ final class SelfServiceTest {
     assertThat(lab.ask("etl", "create mask on sales.kept (ssn) to user sam using (ssn)").toString())
         .contains("with a higher priority");
     assertThat(rows("sam", "kept")).isEqualTo("[[1, salt]]");
-    assertThat(
+    List<String> answers =
+        new ArrayList<>(
             List.of(
                 lab.run("etl", "show masks on sales.kept"),
-                lab.run("etl", "show access on sales.kept for user sam"),
-                evaluate(
-                    "etl",
-                    "\"questions\":[{\"user\":\"sam\",\"access\":\"select\",\"resource\":{\"database\":\"sales\",\"table\":\"kept\",\"column\":\"ssn\"}}]"),
-                evaluate("etl", statement("sam", "select ssn from sales.kept")),
-                lab.get(
-                    "etl",
-                    INQUIRY + "/history?service=nyala_hive&database=sales&table=kept&column=ssn")))
+                lab.run("etl", "show access on sales.kept for user sam")));
+    if (!withRanger) {
+      answers.addAll(
+          List.of(
+              evaluate(
+                  "etl",
+                  "\"questions\":[{\"user\":\"sam\",\"access\":\"select\",\"resource\":{\"database\":\"sales\",\"table\":\"kept\",\"column\":\"ssn\"}}]"),
+              evaluate("etl", statement("sam", "select ssn from sales.kept")),
+              lab.get(
+                  "etl",
+                  INQUIRY + "/history?service=nyala_hive&database=sales&table=kept&column=ssn")));
+    }
+    assertThat(answers)
         .allSatisfy(
             answer -> assertThat(answer).contains("(hidden)").doesNotContain("salt", "id = 1"));
   }
@@ -413,7 +423,9 @@ final class SelfServiceTest {
     assertThat(lab.run("joe", "select ssn from vault.gold")).isEqualTo("[[xxnn]]");
     assertThat(lab.run("zoe", "show grant on database vault")).contains("ida").doesNotContain("[*");
     assertThat(lab.get("zoe", API + "/zones")).contains("vault");
-    assertThat(lab.get("etl", API + "/zones")).isEqualTo("200 []");
+    if (!withRanger) {
+      assertThat(lab.get("etl", API + "/zones")).isEqualTo("200 []");
+    }
   }
 
   @Test

@@ -1,0 +1,52 @@
+package io.nyala.inprocess.secrecy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs the tests of self-service against a mock of Ranger Admin. The empty overrides leave out the
+ * tests of what only the policy admin has: its own routes, and recorded editors and grantors.
+ */
+final class SelfServiceWithRangerTest extends SelfServiceTest {
+  @Test
+  void aSubqueryNeedsALookupTable() {
+    lab.create("sub");
+    assertThat(
+            lab.ask(
+                    "etl",
+                    "create row filter on sales.sub to user sam using (id in (select id from plain))")
+                .error())
+        .contains("Add the table to nyala.policy.lookup.tables");
+  }
+
+  @Override
+  void aSubqueryNeverGainsTheRightsOfAnotherEditor() {}
+
+  @Override
+  void onlyThePlatformsRulesReadTheLookupTables() {}
+
+  @Override
+  void aPolicyWithoutAnAuthorKeepsItsEditorAndStaysWithThePlatform() {}
+
+  @Override
+  void aRoleThatWasStoredWithoutGrantorsNamesItsCreator() {}
+
+  @Override
+  void aTestOfAccessListsNoRolesOfItsUser() {}
+
+  @Override
+  void restAnswersStayWithinOwnObjects() {}
+
+  @Override
+  void aStatementTestRevealsNoOtherTable() {}
+
+  @Override
+  void theAuditShowsOwnTablesWithoutTheStatementsOfOthers() {}
+
+  @Override
+  void permittedStatementsLeaveNoDenialInTheAudit() {}
+
+  @Override
+  void theAuditAndTheVersionsBeginWithTheDelegation() {}
+}
