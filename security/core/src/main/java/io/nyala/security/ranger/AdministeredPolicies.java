@@ -55,6 +55,11 @@ public final class AdministeredPolicies {
     this.subqueryRules = subqueryRules;
   }
 
+  /** Returns an instance that fails at once while the policy admin is down. */
+  public AdministeredPolicies withoutRetries() {
+    return store.withoutRetries(audit, subqueryRules).inspection();
+  }
+
   /** Returns the policies in force. The caller must not change them. */
   public PolicySet policies() {
     return store.requirePolicyEngine().policySet();

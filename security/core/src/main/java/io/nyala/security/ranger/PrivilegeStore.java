@@ -16,6 +16,7 @@ import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.InDatabase;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.session.ChangeStep.Effect;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,6 +74,17 @@ public final class PrivilegeStore {
     this.adminClient = adminClient;
     this.policies = policies;
     this.serviceName = serviceName;
+  }
+
+  /** Returns a store on the same policies whose requests do not wait for a server that is down. */
+  PrivilegeStore withoutRetries(AuditLog log, PolicySubqueryRules subqueryRules) {
+    return new PrivilegeStore(
+        adminClient.withRetryDuration(Duration.ZERO),
+        policies,
+        refreshPolicies,
+        serviceName,
+        log,
+        subqueryRules);
   }
 
   /** Returns a client that reads and writes whole policies and roles with the rights of a user. */

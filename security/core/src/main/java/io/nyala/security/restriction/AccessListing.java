@@ -65,7 +65,9 @@ public final class AccessListing {
                     Boolean.TRUE.equals(policy.getIsEnabled())
                         && !PolicyValidity.hasExpired(policy, now))
             .sorted(
-                Comparator.comparing((RangerPolicy policy) -> !RestrictionTarget.overrides(policy))
+                Comparator.comparing(
+                        (RangerPolicy policy) ->
+                            -Objects.requireNonNullElse(policy.getPolicyPriority(), 0))
                     .thenComparing(RangerPolicy::getId))
             .toList();
   }

@@ -66,6 +66,11 @@ public record OwnerRoutes(
 
   private record ContentsAnswer(List<StoredPart> parts, boolean isComplete) {}
 
+  public OwnerRoutes {
+    // During an outage, waiting visitors would use up the requests of the whole web interface.
+    policies = policies.withoutRetries();
+  }
+
   public void addTo(WebRoutes routes) {
     // POST, because another site could trigger this expensive work with GET.
     routes.addPost("/api/ui/table/access", this::accessToTable);
