@@ -129,6 +129,14 @@ public final class Causes {
     int lineOffset = position.find() ? Math.max(0, Integer.parseInt(position.group(1)) - 1) : 0;
     message = position.replaceFirst("").strip();
     boolean isSyntaxError = full.contains(HiveErrors.syntaxError("").getMessage());
+    if (!isSyntaxError && message.contains(": the view reads a table outside its tenant")) {
+      return new Problem(
+          Judgment.REFUSED,
+          "A view reads a table outside its tenant that is not shared",
+          "Grant the table to the view's readers, or define the view again as a user with the grant option on the table",
+          message,
+          lineOffset);
+    }
     for (Obstacle obstacle : OBSTACLES) {
       if (!isSyntaxError && obstacle.message().matcher(message).find()) {
         return new Problem(

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,6 +30,15 @@ public record Materialization(
     String originalText, boolean isRewriteEnabled, List<TableName> sources, Optional<Build> build) {
   /** Name of the table parameter that stores {@code build}. */
   public static final String BUILD_PARAMETER = "nyala.materialization";
+
+  /**
+   * Name of the table parameter that stores the signed author of a view that is not materialized.
+   */
+  public static final String VIEW_AUTHOR_PARAMETER = "nyala.view.author";
+
+  /** The parameters with signed records, which statements neither show nor set. */
+  public static final Set<String> SIGNED_PARAMETERS =
+      Set.of(BUILD_PARAMETER, VIEW_AUTHOR_PARAMETER);
 
   public Materialization {
     sources = List.copyOf(sources);

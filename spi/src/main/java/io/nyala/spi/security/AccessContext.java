@@ -21,6 +21,8 @@ public record AccessContext(
   /** Begins the {@code sessionId} of a statement that is only rehearsed. */
   public static final String REHEARSAL_PREFIX = "rehearsal-";
 
+  private static final String INQUIRY = "inquiry";
+
   public AccessContext(UserIdentity identity, String queryId, String sessionId, String statement) {
     this(identity, queryId, sessionId, statement, false, "");
   }
@@ -37,5 +39,17 @@ public record AccessContext(
 
   public AccessContext withStatementTenant(String tenant) {
     return new AccessContext(identity, queryId, sessionId, statement, isTableOwner, tenant);
+  }
+
+  /**
+   * Returns a context for asking about a user who reads nothing. Row filters and masks are not
+   * audited in it.
+   */
+  public static AccessContext ofInquiry(UserIdentity identity) {
+    return new AccessContext(identity, "", INQUIRY);
+  }
+
+  public boolean isInquiry() {
+    return sessionId.equals(INQUIRY);
   }
 }

@@ -2,6 +2,7 @@ package io.nyala.spi.security;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -146,4 +147,29 @@ public interface AccessControl {
   default Set<String> missingColumns(SecurableObject.TableObject table, Set<String> present) {
     return Set.of();
   }
+
+  /**
+   * Returns the name of the tenant of each database that has one. A database that has lost its
+   * tenant has a text with {@code @} instead, which identifies that former tenant.
+   */
+  default Map<String, String> tenantsByDatabase() {
+    return Map.of();
+  }
+
+  /**
+   * Returns whether policies give a user the grant option for SELECT on all these tables or
+   * columns. Ignores denials, row filters and masks. Writes no audit record.
+   */
+  default boolean hasGrantOption(UserIdentity user, List<SecurableObject> objects) {
+    return false;
+  }
+
+  /** Returns an identity for each user and each group that a role lists. May look up groups. */
+  default List<UserIdentity> membersOf(String role) {
+    return List.of();
+  }
+
+  /** Audits a decision that no single policy has made, such as one about a table below a view. */
+  default void audit(
+      AccessContext context, List<AccessRequest> requests, boolean isAllowed, String reason) {}
 }

@@ -16,11 +16,12 @@ import java.util.function.Function;
 
 /** The tenants in force on one coordinator. Thread-safe. No method performs I/O. */
 public final class Tenants {
-  private record Snapshot(List<Tenant> all, Map<String, Tenant> byDatabase) {}
+  private record Snapshot(
+      List<Tenant> all, Map<String, Tenant> byDatabase, Map<String, String> namesByDatabase) {}
 
   private final Function<UserIdentity, Set<String>> activeRoles;
   private final List<Consumer<List<Tenant>>> listeners = new CopyOnWriteArrayList<>();
-  private volatile Snapshot snapshot = new Snapshot(List.of(), Map.of());
+  private volatile Snapshot snapshot = new Snapshot(List.of(), Map.of(), Map.of());
 
   /** Begins without tenants. */
   public Tenants(AccessControl accessControl) {
@@ -33,11 +34,20 @@ public final class Tenants {
   }
 
   /** Replaces all tenants, and tells the listeners. */
-  public synchronized void replace(Collection<Tenant> tenants) {
+  public void replace(Collection<Tenant> tenants) {
+    replace(tenants, Map.of());
+  }
+
+  /**
+   * Also takes the {@linkplain Tenant#id id} of the last tenant of each database that has lost it.
+   */
+  public synchronized void replace(Collection<Tenant> tenants, Map<String, String> formerTenants) {
     List<Tenant> all = tenants.stream().sorted(Comparator.comparing(Tenant::name)).toList();
     Map<String, Tenant> byDatabase = new HashMap<>();
     all.forEach(tenant -> tenant.databases().forEach(name -> byDatabase.put(name, tenant)));
-    snapshot = new Snapshot(all, byDatabase);
+    Map<String, String> names = new HashMap<>(formerTenants);
+    byDatabase.forEach((database, tenant) -> names.put(database, tenant.name()));
+    snapshot = new Snapshot(all, byDatabase, Map.copyOf(names));
     listeners.forEach(listener -> listener.accept(all));
   }
 
@@ -50,6 +60,11 @@ public final class Tenants {
   /** Returns all tenants, ordered by name. */
   public List<Tenant> all() {
     return snapshot.all();
+  }
+
+  /** See {@link AccessControl#tenantsByDatabase}. */
+  public Map<String, String> namesByDatabase() {
+    return snapshot.namesByDatabase();
   }
 
   public Optional<Tenant> named(String name) {

@@ -16,6 +16,7 @@ import io.nyala.semantics.builtin.BuiltInFunctions;
 import io.nyala.semantics.function.FunctionRegistry;
 import io.nyala.server.access.OwnerAwareAccess;
 import io.nyala.server.access.RemoteTableAccess;
+import io.nyala.server.access.TenantAwareAccess;
 import io.nyala.server.ddl.AccessStatements;
 import io.nyala.server.ddl.CatalogStatements;
 import io.nyala.server.delta.DeltaStatements;
@@ -346,7 +347,10 @@ public final class LocalServer implements AutoCloseable {
   }
 
   private AccessControl owned(AccessControl policies) {
-    return new OwnerAwareAccess(policies, storage.catalog().metastore().owners());
+    return new TenantAwareAccess(
+        new OwnerAwareAccess(policies, storage.catalog().metastore().owners()),
+        tenants,
+        policies::signRecord);
   }
 
   /** Creates a compiler of statements that decides by the given policies. */

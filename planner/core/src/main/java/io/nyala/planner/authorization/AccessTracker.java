@@ -13,6 +13,7 @@ import io.nyala.spi.catalog.VirtualColumn;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
+import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject;
@@ -84,6 +85,8 @@ public final class AccessTracker {
   private final Set<TagCheckedRequest> tagCheckedRequests;
 
   private final long policyVersion;
+  private final ViewReferences viewReferences = new ViewReferences();
+  private GrantedAccess.ViewReads viewReads;
   private boolean isSessionDependent;
   private boolean isPlanNotReusable;
   private final CallNotes callNotes = CallNotes.empty();
@@ -103,6 +106,8 @@ public final class AccessTracker {
     this.grantedPrivileges = grantedPrivileges;
     this.tagCheckedRequests = tagCheckedRequests;
     this.policyVersion = policyVersion;
+    this.viewReads =
+        new GrantedAccess.ViewReads(List.of(), context.accessControl().tenantsByDatabase());
   }
 
   /** Creates the tracker of the first pass. */
@@ -122,14 +127,39 @@ public final class AccessTracker {
    * the row filters and masks that the first pass has looked up.
    */
   public AccessTracker forSecondPass() {
-    return new AccessTracker(
-        context,
-        tableUses,
-        policiesByTable,
-        columnNamesByTable,
-        grantedPrivileges,
-        tagCheckedRequests,
-        policyVersion);
+    AccessTracker second =
+        new AccessTracker(
+            context,
+            tableUses,
+            policiesByTable,
+            columnNamesByTable,
+            grantedPrivileges,
+            tagCheckedRequests,
+            policyVersion);
+    second.viewReads = viewReads;
+    if (context.accessContext().sessionId().startsWith(AccessContext.REHEARSAL_PREFIX)) {
+      second.warnOfUnlentTables();
+    }
+    return second;
+  }
+
+  /** Tells an assessment, whose user may read the tables, which views fail for other users. */
+  private void warnOfUnlentTables() {
+    ViewShares shares = new ViewShares(context.accessControl(), context.accessContext());
+    for (ViewRead read : viewReads.all()) {
+      if (shares.isChecked(read) && !shares.isLent(read)) {
+        callNotes
+            .warnings()
+            .add(
+                "The view "
+                    + read.outermostView()
+                    + " reads a table outside its tenant, and fails for users without SELECT on that table. Grant them the table, or define the view again as a user with the grant option on the table");
+      }
+    }
+  }
+
+  public ViewReferences viewReferences() {
+    return viewReferences;
   }
 
   /**
@@ -221,6 +251,9 @@ public final class AccessTracker {
     if (tableUses.put(tableReferenceKey, use) != null) {
       throw new IllegalStateException(
           "Two table references have the same key " + tableReferenceKey);
+    }
+    if (mode == AuthorizationMode.VIEW) {
+      viewReferences.add(() -> ViewRead.Source.of(table, use.referencedColumns()));
     }
     return use;
   }
@@ -398,6 +431,7 @@ public final class AccessTracker {
         context.accessContext(),
         List.copyOf(grantedPrivileges),
         List.copyOf(tagCheckedRequests),
+        viewReads,
         applied,
         policyVersion,
         !isPlanNotReusable,
@@ -519,6 +553,12 @@ public final class AccessTracker {
       grantedPrivileges.addAll(requests);
     }
     checkTagPoliciesOfViewSources();
+    if (!viewReads.tenants().isEmpty()) {
+      viewReads =
+          new GrantedAccess.ViewReads(
+              viewReferences.reads(context.accessControl()), viewReads.tenants());
+      new ViewShares(context.accessControl(), context.accessContext()).require(viewReads.all());
+    }
   }
 
   /**

@@ -11,8 +11,8 @@ public enum AuthorizationMode {
    */
   USER,
   /**
-   * Applies to the query of a view that the user may read. No privileges are checked, but the
-   * user's row filters and masks apply.
+   * Applies to the query of a view that the user may read. Privileges are checked only between
+   * tenants, see {@link ViewShares}. The user's row filters and masks apply.
    */
   VIEW,
   /**

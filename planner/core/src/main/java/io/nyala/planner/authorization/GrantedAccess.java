@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,6 +40,7 @@ public final class GrantedAccess {
   /** The privileges on view columns that must also pass the check of tag-based policies. */
   private final List<TagCheckedRequest> tagCheckedRequests;
 
+  private final ViewReads viewReads;
   private final List<AppliedPolicy> appliedPolicies;
 
   /**
@@ -59,7 +61,13 @@ public final class GrantedAccess {
    */
   record AppliedPolicy(TableName table, List<String> columns, TablePolicy policy) {}
 
-  private record CompletedCheck(long policyVersion, Instant decidedAt, Set<String> groups) {}
+  /**
+   * The reads of views across databases, and the tenants of the databases when they were checked.
+   */
+  record ViewReads(List<ViewRead> all, Map<String, String> tenants) {}
+
+  private record CompletedCheck(
+      Map<String, String> tenants, long policyVersion, Instant decidedAt, Set<String> groups) {}
 
   /**
    * Records the result of a statement's access checks.
@@ -74,6 +82,7 @@ public final class GrantedAccess {
       AccessContext accessContext,
       List<AccessRequest> grantedPrivileges,
       List<TagCheckedRequest> tagCheckedRequests,
+      ViewReads viewReads,
       List<AppliedPolicy> appliedPolicies,
       long policyVersion,
       boolean isPlanReusable,
@@ -83,6 +92,7 @@ public final class GrantedAccess {
         accessContext,
         grantedPrivileges,
         tagCheckedRequests,
+        viewReads,
         appliedPolicies,
         List.of(),
         policyVersion,
@@ -95,6 +105,7 @@ public final class GrantedAccess {
       AccessContext accessContext,
       List<AccessRequest> grantedPrivileges,
       List<TagCheckedRequest> tagCheckedRequests,
+      ViewReads viewReads,
       List<AppliedPolicy> appliedPolicies,
       List<GrantedAccess> materializedViewAccess,
       long policyVersion,
@@ -102,6 +113,7 @@ public final class GrantedAccess {
       Instant decidedAt) {
     this.materializedViewAccess = List.copyOf(materializedViewAccess);
     this.accessControl = accessControl;
+    this.viewReads = viewReads;
     this.accessContext = accessContext;
     this.grantedPrivileges = List.copyOf(grantedPrivileges);
     this.tagCheckedRequests = List.copyOf(tagCheckedRequests);
@@ -109,7 +121,8 @@ public final class GrantedAccess {
     this.plannedPolicyVersion = policyVersion;
     this.isPlanReusable = isPlanReusable;
     this.lastCheck =
-        new CompletedCheck(policyVersion, decidedAt, accessContext.identity().groups());
+        new CompletedCheck(
+            viewReads.tenants(), policyVersion, decidedAt, accessContext.identity().groups());
   }
 
   /**
@@ -174,6 +187,7 @@ public final class GrantedAccess {
         accessContext,
         grantedPrivileges,
         tagCheckedRequests,
+        viewReads,
         appliedPolicies,
         views,
         plannedPolicyVersion,
@@ -201,11 +215,13 @@ public final class GrantedAccess {
   public void requireStillGranted(Instant now, Set<String> groups) {
     materializedViewAccess.forEach(view -> view.requireStillGranted(now, groups));
     long version = accessControl.policyVersion();
+    Map<String, String> tenants = accessControl.tenantsByDatabase();
     CompletedCheck previousCheck = lastCheck;
     boolean hasNothingToCheck = grantedPrivileges.isEmpty() && appliedPolicies.isEmpty();
     boolean isCheckCurrent =
         version == previousCheck.policyVersion()
             && groups.equals(previousCheck.groups())
+            && tenants.equals(previousCheck.tenants())
             && now.isBefore(previousCheck.decidedAt().plus(RECHECK_INTERVAL));
     if (hasNothingToCheck || isCheckCurrent) {
       return;
@@ -221,8 +237,9 @@ public final class GrantedAccess {
     }
     tagCheckedRequests.forEach(
         each -> accessControl.tagPolicies().require(current, each.request(), each.tags()));
+    new ViewShares(accessControl, current).require(viewReads.all());
     appliedPolicies.forEach(applied -> requirePolicyUnchanged(current, applied));
-    lastCheck = new CompletedCheck(version, now, groups);
+    lastCheck = new CompletedCheck(tenants, version, now, groups);
   }
 
   /**
@@ -238,6 +255,7 @@ public final class GrantedAccess {
         accessContext,
         grantedPrivileges,
         tagCheckedRequests,
+        viewReads,
         appliedPolicies,
         materializedViewAccess.stream()
             .map(view -> view.copyForPlanCache(sharedAccessControl))
@@ -260,6 +278,12 @@ public final class GrantedAccess {
       AccessControl current, AccessContext newContext, Instant now) {
     long version = current.policyVersion();
     if (!isPlanReusable || version != plannedPolicyVersion) {
+      return Optional.empty();
+    }
+    // A view that lends nothing any more may have been defined again by another author.
+    ViewShares shares = new ViewShares(current, newContext);
+    if (!viewReads.tenants().equals(current.tenantsByDatabase())
+        || !viewReads.all().stream().allMatch(shares::allows)) {
       return Optional.empty();
     }
     for (AppliedPolicy applied : appliedPolicies) {
@@ -289,12 +313,14 @@ public final class GrantedAccess {
     }
     tagCheckedRequests.forEach(
         each -> current.tagPolicies().require(newContext, each.request(), each.tags()));
+    shares.require(viewReads.all());
     return Optional.of(
         new GrantedAccess(
             current,
             newContext,
             grantedPrivileges,
             tagCheckedRequests,
+            viewReads,
             appliedPolicies,
             views,
             version,

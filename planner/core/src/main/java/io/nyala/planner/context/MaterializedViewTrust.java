@@ -45,6 +45,10 @@ public record MaterializedViewTrust(
 
   /** Returns the record of the view's last build, if this cluster has signed it for this view. */
   public Optional<Build> verifiedBuild(TableSnapshot view) {
+    return verifiedBuild(view, accessControl);
+  }
+
+  static Optional<Build> verifiedBuild(TableSnapshot view, AccessControl signer) {
     return view.materialization()
         .flatMap(Materialization::build)
         .filter(
@@ -52,11 +56,15 @@ public record MaterializedViewTrust(
                 !build.signature().isEmpty()
                     && MessageDigest.isEqual(
                         build.signature().getBytes(UTF_8),
-                        sign(view, build).signature().getBytes(UTF_8)));
+                        sign(view, build, signer).signature().getBytes(UTF_8)));
   }
 
   /** Signs the record of a build, together with the view's name, directory and query. */
   public Build sign(TableSnapshot view, Build build) {
+    return sign(view, build, accessControl);
+  }
+
+  private static Build sign(TableSnapshot view, Build build, AccessControl signer) {
     String text =
         Stream.of(
                 view.name().toString(),
@@ -65,7 +73,7 @@ public record MaterializedViewTrust(
                 build.withSignature("").encode())
             .map(part -> part.length() + ":" + part)
             .collect(Collectors.joining());
-    return build.withSignature(accessControl.signRecord("materialized view " + text));
+    return build.withSignature(signer.signRecord("materialized view " + text));
   }
 
   /**

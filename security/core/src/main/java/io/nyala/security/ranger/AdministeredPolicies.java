@@ -14,6 +14,7 @@ import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.PolicySubqueryRules;
 import io.nyala.spi.security.SecurableObject;
+import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.InDatabase;
 import io.nyala.spi.security.UserIdentity;
@@ -102,21 +103,34 @@ public final class AdministeredPolicies {
     String zone = engine.zoneOf(object);
     Set<String> roles = engine.rolesOf(user);
     boolean isSystemObject = SystemDatabasePolicies.isSystemObject(object);
-    boolean hasGrantOption =
+    return hasGrantOption(engine, user, List.of(object))
+        || isAdministrator(user)
+        || (!zone.isEmpty() && !isSystemObject && administersZone(user, roles, zone));
+  }
+
+  static boolean hasGrantOption(
+      PolicyEngine engine, UserIdentity user, List<SecurableObject> objects) {
+    Set<String> roles = engine.rolesOf(user);
+    List<RangerPolicy> delegating =
         engine.policySet().resourcePolicies().stream()
             .filter(
                 policy ->
                     policy.getPolicyItems().stream().anyMatch(item -> delegates(item, user, roles)))
-            .filter(policy -> zone.equals(Objects.toString(policy.getZoneName(), "")))
             .filter(policy -> Boolean.TRUE.equals(policy.getIsEnabled()))
             .filter(policy -> TagMatch.orEmpty(policy.getValiditySchedules()).isEmpty())
             .filter(policy -> TagMatch.orEmpty(policy.getConditions()).isEmpty())
-            .filter(policy -> !isSystemObject || SystemDatabasePolicies.listsSystemDatabase(policy))
-            .map(policy -> GrantListing.matchType(engine.policySet().policies(), policy, object))
-            .anyMatch(MatchType.SELF_AND_ALL_DESCENDANTS::equals);
-    return hasGrantOption
-        || isAdministrator(user)
-        || (!zone.isEmpty() && !isSystemObject && administersZone(user, roles, zone));
+            .toList();
+    return objects.stream()
+        .allMatch(object -> delegating.stream().anyMatch(policy -> covers(engine, policy, object)));
+  }
+
+  private static boolean covers(PolicyEngine engine, RangerPolicy policy, SecurableObject object) {
+    MatchType match = GrantListing.matchType(engine.policySet().policies(), policy, object);
+    return (match == MatchType.SELF_AND_ALL_DESCENDANTS
+            || (match == MatchType.SELF && object instanceof ColumnObject))
+        && engine.zoneOf(object).equals(Objects.toString(policy.getZoneName(), ""))
+        && (!SystemDatabasePolicies.isSystemObject(object)
+            || SystemDatabasePolicies.listsSystemDatabase(policy));
   }
 
   /** Avoids the refused request by which the store finds out, because the audit would record it. */

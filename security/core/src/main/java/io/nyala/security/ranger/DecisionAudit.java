@@ -49,6 +49,9 @@ record DecisionAudit(AuditLog audit, InstantSource clock) {
       TableObject table,
       long policyId,
       String filterText) {
+    if (context.isInquiry()) {
+      return;
+    }
     audit.record(
         createRecord(
             context,
@@ -70,6 +73,9 @@ record DecisionAudit(AuditLog audit, InstantSource clock) {
       PolicySet policySet,
       TableObject table,
       Map<Long, List<String>> columns) {
+    if (context.isInquiry()) {
+      return;
+    }
     columns.forEach(
         (policyId, names) ->
             audit.record(

@@ -39,6 +39,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
+import org.apache.ranger.plugin.model.RangerRole;
 import org.apache.ranger.plugin.policyengine.RangerAccessResult;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -304,6 +305,46 @@ public final class RangerAccessControl implements AccessControl {
         .current()
         .map(engine -> user.hasAllRolesActive() ? engine.rolesOf(user) : engine.activeRoles(user))
         .orElse(Set.of());
+  }
+
+  @Override
+  public boolean hasGrantOption(UserIdentity user, List<SecurableObject> objects) {
+    return policies
+        .current()
+        .filter(engine -> AdministeredPolicies.hasGrantOption(engine, user, objects))
+        .isPresent();
+  }
+
+  @Override
+  public List<UserIdentity> membersOf(String role) {
+    List<UserIdentity> members = new ArrayList<>();
+    PolicyEngine engine =
+        policies.current().orElseThrow(RangerAccessControl::policiesUnavailableError);
+    for (RangerRole each : engine.policySet().roles().getRangerRoles()) {
+      if (each.getName().equals(role)) {
+        each.getUsers()
+            .forEach(user -> subqueryRules.editorIdentity(user.getName()).ifPresent(members::add));
+        each.getGroups()
+            .forEach(
+                group ->
+                    members.add(
+                        new UserIdentity("nobody", "nobody", Set.of(group.getName()), "0.0.0.0")));
+      }
+    }
+    return members;
+  }
+
+  @Override
+  public void audit(
+      AccessContext context, List<AccessRequest> requests, boolean isAllowed, String reason) {
+    PolicySet policySet =
+        policies.current().orElseThrow(RangerAccessControl::policiesUnavailableError).policySet();
+    new DecisionAudit(audit, clock)
+        .record(
+            context,
+            requests.stream()
+                .map(request -> new Verdict(request, isAllowed, -1, policySet, reason))
+                .toList());
   }
 
   @Override

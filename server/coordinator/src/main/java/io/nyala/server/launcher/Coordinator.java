@@ -31,6 +31,7 @@ import io.nyala.server.access.CatalogObjects;
 import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.access.OwnerAwareAccess;
 import io.nyala.server.access.RemoteTableAccess;
+import io.nyala.server.access.TenantAwareAccess;
 import io.nyala.server.cluster.CoordinatorDrain;
 import io.nyala.server.cluster.CoordinatorDrain.BackgroundWork;
 import io.nyala.server.ddl.AccessStatements;
@@ -113,6 +114,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -276,8 +278,14 @@ public final class Coordinator implements AutoCloseable {
     WarehouseCheck.start(configuration, storage, hdfsUser, status::setExposedDirectories);
 
     OwnerLookup owners = storage.catalog().metastore().owners();
-    AccessControl accessControl = new OwnerAwareAccess(policies.accessControl(), owners);
-    Tenants tenants = new Tenants(accessControl);
+    Tenants tenants = new Tenants(policies.accessControl());
+    UnaryOperator<AccessControl> withOwners =
+        decisions ->
+            new TenantAwareAccess(
+                new OwnerAwareAccess(decisions, owners),
+                tenants,
+                policies.accessControl()::signRecord);
+    AccessControl accessControl = withOwners.apply(policies.accessControl());
     tenants.watch(all -> LOG.info("tenants in force: {}", all.size()));
     storage.followTenants(tenants);
     TenantDeclarationServices declarations =
@@ -539,7 +547,7 @@ public final class Coordinator implements AutoCloseable {
     policies.serveStatementEvaluations(
         (draftPolicies, identity, database, sql) ->
             statements.compileWithTrialPolicies(
-                new OwnerAwareAccess(draftPolicies, owners),
+                withOwners.apply(draftPolicies),
                 Session.withoutClient(identity, database, clock),
                 sql));
     publishPorts(execution.zooKeeper(), discovery, cluster, startupTimeout);

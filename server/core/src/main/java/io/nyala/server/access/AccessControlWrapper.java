@@ -5,11 +5,13 @@ import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.PolicySubqueryRules;
+import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TableProtection;
 import io.nyala.spi.security.TagPolicies;
 import io.nyala.spi.security.UserIdentity;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -78,5 +80,26 @@ public interface AccessControlWrapper extends AccessControl {
   @Override
   default TableProtection protectionOf(TableObject table) {
     return delegate().protectionOf(table);
+  }
+
+  @Override
+  default Map<String, String> tenantsByDatabase() {
+    return delegate().tenantsByDatabase();
+  }
+
+  @Override
+  default boolean hasGrantOption(UserIdentity user, List<SecurableObject> objects) {
+    return delegate().hasGrantOption(user, objects);
+  }
+
+  @Override
+  default List<UserIdentity> membersOf(String role) {
+    return delegate().membersOf(role);
+  }
+
+  @Override
+  default void audit(
+      AccessContext context, List<AccessRequest> requests, boolean isAllowed, String reason) {
+    delegate().audit(context, requests, isAllowed, reason);
   }
 }

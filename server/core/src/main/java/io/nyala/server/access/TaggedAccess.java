@@ -80,6 +80,11 @@ public record TaggedAccess(
     return delegate.isAllowed(context, request) && !isDeniedByTags(context, request);
   }
 
+  @Override
+  public boolean isDeniedByPolicy(AccessContext context, AccessRequest request) {
+    return delegate.isDeniedByPolicy(context, request) || isDeniedByTags(context, request);
+  }
+
   private boolean isDeniedByTags(AccessContext context, AccessRequest request) {
     Set<String> tags = lookUpTags(request);
     return !tags.isEmpty() && delegate.tagPolicies().denies(context, request, tags);

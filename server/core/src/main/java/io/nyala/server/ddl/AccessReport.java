@@ -1,5 +1,7 @@
 package io.nyala.server.ddl;
 
+import io.nyala.planner.analyzer.table.ViewSources;
+import io.nyala.planner.authorization.ViewShares;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.ranger.AdministeredPolicies;
 import io.nyala.server.access.RenameAwareAccess;
@@ -20,6 +22,7 @@ import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
@@ -33,6 +36,7 @@ final class AccessReport {
   private final AccessContext subject;
   private final AccessControl simulation;
   private final LongPredicate isReadable;
+  private final boolean areSourcesShared;
 
   /** The audit records of the simulation, which name the deciding policies. */
   private final List<AuditRecord> records = new ArrayList<>();
@@ -45,11 +49,19 @@ final class AccessReport {
     AccessContext context = new AccessContext(inspection.identityOf(user), "", "");
     this.subject = table.owner().equals(user) ? context.asTableOwner() : context;
     this.simulation = new RenameAwareAccess(inspection.simulate(records::add), caller.snapshot());
+    ViewShares shares = new ViewShares(caller.accessControl(), context);
+    this.areSourcesShared =
+        ViewSources.readsOf(table, caller.snapshot(), caller.accessControl()).stream()
+            .allMatch(shares::allows);
     this.isReadable = inspection.expandableBy(caller.access().identity(), this.table);
   }
 
-  void addTo(TextRows rows) {
-    if (!addDecision(rows, AccessAction.SELECT, table, "*")) {
+  void addTo(TextRows rows, Consumer<String> warnings) {
+    if (!areSourcesShared) {
+      rows.add("SELECT", "*", "denied: the view reads a table that is not shared", null);
+    } else if (!addDecision(rows, AccessAction.SELECT, table, "*")) {
+      warnings.accept(
+          "The user can still read the table through a view of the same tenant, or through a view whose author may grant the table. Use SHOW ACCESS on the view");
       for (String column : columns) {
         ColumnObject object = new ColumnObject(table.database(), table.table(), column);
         addDecision(rows, AccessAction.SELECT, object, column);

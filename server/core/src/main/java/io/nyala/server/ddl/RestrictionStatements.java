@@ -82,14 +82,16 @@ record RestrictionStatements(
     section
         .on(ShowAccess.class, "SHOW ACCESS", "show access on table t for user x")
         .allowUnderImpersonation()
-        .handle(
-            (context, show) ->
+        .handleInScope(
+            (scope, show) ->
                 CatalogStatementFactory.rows(
                     AccessReport.SCHEMA,
                     rows -> {
+                      StatementContext context = scope.context();
                       TableSnapshot shown =
                           existingTable(context, administeredName(context, show.table()));
-                      new AccessReport(store.inspection(), context, shown, show.user()).addTo(rows);
+                      new AccessReport(store.inspection(), context, shown, show.user())
+                          .addTo(rows, scope.listener()::warn);
                     }));
   }
 

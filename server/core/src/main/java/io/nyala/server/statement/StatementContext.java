@@ -4,6 +4,7 @@ import static io.nyala.spi.catalog.TableCapability.FILE_MANIFESTS;
 import static io.nyala.spi.catalog.TableCapability.MAINTENANCE;
 
 import io.nyala.planner.analyzer.table.ViewSources;
+import io.nyala.planner.authorization.ViewShares;
 import io.nyala.planner.parser.QualifiedName;
 import io.nyala.spi.catalog.CatalogSnapshot;
 import io.nyala.spi.catalog.Column;
@@ -449,6 +450,9 @@ public record StatementContext(
   private void requireOnColumns(AccessAction action, TableSnapshot table, List<Column> columns) {
     accessControl.require(
         access, columns.stream().map(column -> request(action, table, column.name())).toList());
+    if (action == AccessAction.SELECT) {
+      viewShares().require(ViewSources.storedReadsOf(table, snapshot, accessControl));
+    }
   }
 
   private static AccessRequest request(AccessAction action, TableSnapshot table, String column) {
@@ -483,7 +487,13 @@ public record StatementContext(
    * statistics, unless a row filter or mask applies to the table.
    */
   public boolean maySelect(TableSnapshot table, String column) {
-    return accessControl.isAllowed(access, request(AccessAction.SELECT, table, column));
+    return accessControl.isAllowed(access, request(AccessAction.SELECT, table, column))
+        && ViewSources.storedReadsOf(table, snapshot, accessControl).stream()
+            .allMatch(viewShares()::allows);
+  }
+
+  public ViewShares viewShares() {
+    return new ViewShares(accessControl, access);
   }
 
   /**

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -44,9 +45,12 @@ public final class TenantStore {
   /**
    * The tenants at one moment, ordered by name.
    *
+   * @param formerTenants the id of the last tenant of each database that has none any more. Views
+   *     must not regain access to such a database
    * @param version the version of the record; empty if there is no record
    */
-  record Declarations(List<StoredTenant> all, OptionalInt version) {
+  record Declarations(
+      List<StoredTenant> all, Map<String, String> formerTenants, OptionalInt version) {
     Optional<StoredTenant> named(String name) {
       return all.stream().filter(tenant -> tenant.name().equals(name)).findFirst();
     }
@@ -56,9 +60,12 @@ public final class TenantStore {
     }
   }
 
+  private static final Declarations NONE =
+      new Declarations(List.of(), Map.of(), OptionalInt.empty());
+
   private final VersionedRecords records;
   private final Tenants tenants;
-  private volatile Declarations current = new Declarations(List.of(), OptionalInt.empty());
+  private volatile Declarations current = NONE;
 
   @GuardedBy("this")
   private byte[] currentContent = new byte[0];
@@ -82,22 +89,31 @@ public final class TenantStore {
     Optional<StoredRecord> stored = records.read(RECORD_NAME);
     byte[] content = stored.map(StoredRecord::content).orElse(new byte[0]);
     boolean hasChanged = !Arrays.equals(content, currentContent);
-    List<StoredTenant> all =
-        !hasChanged ? current.all() : stored.isEmpty() ? List.of() : parse(content);
-    current = new Declarations(all, stored.stream().mapToInt(StoredRecord::version).findFirst());
+    Declarations read = !hasChanged ? current : stored.isEmpty() ? NONE : parse(content);
+    current =
+        new Declarations(
+            read.all(),
+            read.formerTenants(),
+            stored.stream().mapToInt(StoredRecord::version).findFirst());
     if (hasChanged) {
-      tenants.replace(all.stream().map(StoredTenant::toTenant).toList());
+      tenants.replace(
+          read.all().stream().map(StoredTenant::toTenant).toList(), read.formerTenants());
       currentContent = content;
     }
   }
 
-  private static List<StoredTenant> parse(byte[] content) {
+  private static Declarations parse(byte[] content) {
     try {
       JsonNode root = DeclarationReader.MAPPER.readTree(content);
       if (root.path("version").asInt() != FORMAT_VERSION) {
         throw new IOException("it has the format " + root.path("version"));
       }
-      return root.required("tenants").valueStream().map(StoredTenant::fromJson).toList();
+      Map<String, String> former = new TreeMap<>();
+      root.path("formerTenants").forEachEntry((database, id) -> former.put(database, id.asText()));
+      return new Declarations(
+          root.required("tenants").valueStream().map(StoredTenant::fromJson).toList(),
+          former,
+          OptionalInt.empty());
     } catch (IOException | RuntimeException e) {
       throw new NyalaException(
           ErrorCode.INVALID_CONFIGURATION,
@@ -120,7 +136,9 @@ public final class TenantStore {
   /** Returns the content of the record with a tenant. Throws if it is too large. */
   static byte[] encodeWith(Declarations base, StoredTenant tenant) {
     byte[] content =
-        encode(Stream.concat(base.otherThan(tenant.name()).stream(), Stream.of(tenant)));
+        encode(
+            base,
+            Stream.concat(base.otherThan(tenant.name()).stream(), Stream.of(tenant)).toList());
     if (content.length > MAX_BYTES && tenant.progress() == Progress.APPLYING) {
       throw DeclarationReader.invalid(
           "with it, all declarations together would exceed "
@@ -131,16 +149,27 @@ public final class TenantStore {
   }
 
   void delete(Declarations base, String name) {
-    write(base, encode(base.otherThan(name).stream()));
+    write(base, encode(base, base.otherThan(name)));
   }
 
-  private static byte[] encode(Stream<StoredTenant> all) {
+  private static byte[] encode(Declarations base, List<StoredTenant> all) {
+    Map<String, String> former = new TreeMap<>(base.formerTenants());
+    base.all().stream()
+        .map(StoredTenant::toTenant)
+        .forEach(tenant -> tenant.databases().forEach(name -> former.put(name, tenant.id())));
+    all.forEach(tenant -> tenant.declaration().databases().forEach(former::remove));
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("version", FORMAT_VERSION);
     json.put("change", UUID.randomUUID().toString()); // identifies a write whose answer is lost
     json.put(
         "tenants",
-        all.sorted(Comparator.comparing(StoredTenant::name)).map(StoredTenant::toJson).toList());
+        all.stream()
+            .sorted(Comparator.comparing(StoredTenant::name))
+            .map(StoredTenant::toJson)
+            .toList());
+    if (!former.isEmpty()) {
+      json.put("formerTenants", former);
+    }
     return JsonWriter.write(json).getBytes(UTF_8);
   }
 

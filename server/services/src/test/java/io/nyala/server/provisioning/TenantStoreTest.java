@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -36,6 +37,18 @@ final class TenantStoreTest {
         Progress.APPLYING,
         List.of(database),
         List.of());
+  }
+
+  @Test
+  void remembersTheLastTenantOfADatabase() {
+    store.put(store.current(), tenant("a", "one"));
+    store.put(store.current(), tenant("a", "two"));
+    store.delete(store.current(), "a");
+    store.put(store.current(), tenant("b", "two"));
+
+    Tenants elsewhere = new Tenants(user -> Set.of());
+    new TenantStore(zooKeeper.connect(), elsewhere).refresh();
+    assertThat(elsewhere.namesByDatabase()).isEqualTo(Map.of("one", "a@0", "two", "b"));
   }
 
   @Test

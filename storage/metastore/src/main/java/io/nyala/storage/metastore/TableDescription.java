@@ -97,7 +97,7 @@ public final class TableDescription {
       shown.getPartitionKeys().removeIf(key -> !isColumnVisible.test(key.getName()));
     }
     shown.setParameters(visibleParameters(shown.getParameters(), canReadAllRows));
-    shown.getParameters().remove(Materialization.BUILD_PARAMETER);
+    shown.getParameters().keySet().removeAll(Materialization.SIGNED_PARAMETERS);
     if (RemoteTableKind.ofParameters(shown.getParameters()).isPresent()) {
       shown.setParameters(
           redactedForDisplay(

@@ -8,6 +8,9 @@ import io.nyala.planner.analyzer.scope.TextReplacements;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.authorization.ColumnUse;
 import io.nyala.planner.authorization.TableUse;
+import io.nyala.planner.authorization.ViewRead;
+import io.nyala.planner.authorization.ViewShares;
+import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.QualifiedName;
 import io.nyala.planner.parser.Query.Relation;
@@ -70,6 +73,7 @@ public final class TableExpander {
         analysisContext
             .accessTracker()
             .registerTableUse(key, table, analysisContext.authorizationMode());
+    addStoredReferences(table);
     AnalyzedQuery rows =
         table.isView()
             ? expand(table, reference, use, key)
@@ -117,12 +121,28 @@ public final class TableExpander {
         : new TimeTravelAnalyzer(analysisContext).resolveVersion(current, reference);
   }
 
+  private void addStoredReferences(TableSnapshot table) {
+    PlannerContext context = analysisContext.plannerContext();
+    if (analysisContext.authorizationMode() != AuthorizationMode.POLICY
+        && !analysisContext.accessTracker().isSecondPass()
+        && ViewSources.mayStoreSharedRows(table, context.accessControl())) {
+      analysisContext
+          .accessTracker()
+          .viewReferences()
+          .addStored(table, ViewSources.referencesOf(table, context.catalog()));
+    }
+  }
+
   /** Replaces a reference to a view by the view's query. */
   private AnalyzedQuery expand(
       TableSnapshot view, Relation.TableReference reference, TableUse use, String key) {
     try {
-      return new ViewExpander(PolicyExpressions.contextOfView(analysisContext, view))
-          .expand(view, use, key);
+      ViewExpander expander =
+          new ViewExpander(PolicyExpressions.contextOfView(analysisContext, view));
+      return analysisContext
+          .accessTracker()
+          .viewReferences()
+          .within(view, () -> expander.expand(view, use, key));
     } catch (NyalaException e) {
       throw new ViewErrors(analysisContext.parser(), analysisContext.plannerContext())
           .analysisError(view, reference, e);
@@ -268,7 +288,10 @@ public final class TableExpander {
     String database = table.name().database();
     AccessRequest all =
         new AccessRequest(AccessAction.SELECT, new TableObject(database, table.name().table()));
-    if (!policies.isAllowed(context, all)) {
+    if (!policies.isAllowed(context, all)
+        || !ViewSources.storedReadsOf(table, analysisContext.plannerContext().catalog(), policies)
+            .stream()
+            .allMatch(new ViewShares(policies, context)::allows)) {
       return false;
     }
     List<String> columns = table.allColumns().stream().map(Column::name).toList();
@@ -302,6 +325,10 @@ public final class TableExpander {
   }
 
   private NyalaException tableNotFoundError(QualifiedName name, TableName fullName) {
+    if (analysisContext.authorizationMode() == AuthorizationMode.VIEW) {
+      // A view must not tell whether a table of another tenant exists.
+      analysisContext.accessTracker().viewReferences().add(() -> ViewRead.Source.missing(fullName));
+    }
     String message = HiveErrors.TABLE_NOT_FOUND + "'" + fullName.table() + "'";
     if (analysisContext.authorizationMode() == AuthorizationMode.USER) {
       List<String> similar =

@@ -32,8 +32,9 @@ import org.apache.calcite.rex.RexNode;
 
 /**
  * Expands a view to its query. See {@link ViewDefinitions} for the meaning of its text. The user
- * needs no privileges on the tables that the view reads. The user's row filters and masks on these
- * tables still apply. Row filters and masks on the view itself are applied to the view's result.
+ * needs no privileges on the tables that the view reads in its own tenant. The user's row filters
+ * and masks on these tables still apply. Row filters and masks on the view itself are applied to
+ * the view's result.
  *
  * <p>A tag-based policy applies to all columns with a tag such as PII. If such a policy denies
  * access to an underlying column, access through the view is denied too.

@@ -1,14 +1,24 @@
 package io.nyala.planner.analyzer.table;
 
+import io.nyala.planner.authorization.ViewRead;
+import io.nyala.planner.authorization.ViewRead.Reference;
+import io.nyala.planner.authorization.ViewRead.Source;
 import io.nyala.planner.grammar.hive.GrammarLimits;
 import io.nyala.planner.parser.DeepStackExecutor;
 import io.nyala.planner.parser.NamesInText;
 import io.nyala.planner.parser.reader.StatementParser;
 import io.nyala.spi.catalog.CatalogSnapshot;
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.Materialization;
+import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.AccessControl;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -30,7 +40,7 @@ public final class ViewSources {
     Deque<TableSnapshot> views = new ArrayDeque<>(view.isView() ? List.of(view) : List.of());
     while (!views.isEmpty()) {
       TableSnapshot next = views.remove();
-      Optional<Set<TableName>> names = DeepStackExecutor.call("view-text", () -> namesIn(next));
+      Optional<Set<TableName>> names = namesIn(next).map(NamesInText::tables);
       if (names.isEmpty()) {
         return true;
       }
@@ -45,11 +55,102 @@ public final class ViewSources {
     return false;
   }
 
-  private static Optional<Set<TableName>> namesIn(TableSnapshot view) {
+  /** Returns the reads across databases below a view or materialized view; none for a table. */
+  public static List<ViewRead> readsOf(
+      TableSnapshot view, CatalogSnapshot catalog, AccessControl control) {
+    return ViewRead.among(referencesOf(view, catalog), view.name(), control);
+  }
+
+  /** Returns the reads on which access to the stored rows of a materialized view depends. */
+  public static List<ViewRead> storedReadsOf(
+      TableSnapshot table, CatalogSnapshot catalog, AccessControl control) {
+    return mayStoreSharedRows(table, control) ? readsOf(table, catalog, control) : List.of();
+  }
+
+  static boolean mayStoreSharedRows(TableSnapshot table, AccessControl control) {
+    return table.isMaterializedView() && !control.tenantsByDatabase().isEmpty();
+  }
+
+  static List<Reference> referencesOf(TableSnapshot view, CatalogSnapshot catalog) {
+    ReferenceSearch search = new ReferenceSearch(catalog, new HashSet<>(), new ArrayList<>());
+    search.visit(view, false);
+    return search.found();
+  }
+
+  private record ReferenceSearch(
+      CatalogSnapshot catalog, Set<List<Object>> visited, List<Reference> found) {
+    void visit(TableSnapshot view, boolean isBelowStoredRows) {
+      boolean isStored = isBelowStoredRows || view.isMaterializedView();
+      if (!(view.isView() || view.isMaterializedView())
+          || !visited.add(List.of(view.name(), isStored))) {
+        return;
+      }
+      // Only Spark keeps stars in the stored text.
+      boolean namesColumns = SparkProperties.viewNamespace(view).isEmpty();
+      namesIn(view)
+          .ifPresent(
+              names ->
+                  names
+                      .tables()
+                      .forEach(
+                          table ->
+                              add(
+                                  view,
+                                  table,
+                                  namesColumns ? Optional.of(names.columns()) : Optional.empty(),
+                                  isStored)));
+      // A view in between may have changed since the rows were computed.
+      for (TableName table : sourcesOfLastBuild(view)) {
+        if (found.stream()
+            .noneMatch(each -> each.isStored() && each.source().table().equals(table))) {
+          add(view, table, Optional.empty(), true);
+        }
+      }
+    }
+
+    /** Adds a reference and those below it. Unknown columns count as all columns. */
+    private void add(
+        TableSnapshot view,
+        TableName name,
+        Optional<Collection<String>> columns,
+        boolean isStored) {
+      Optional<TableSnapshot> table = catalog.table(name);
+      Source source =
+          table
+              .map(
+                  each ->
+                      Source.of(
+                          each,
+                          columns.orElseGet(
+                              () -> each.allColumns().stream().map(Column::name).toList())))
+              .orElseGet(() -> Source.missing(name));
+      found.add(new Reference(view, source, isStored));
+      table.ifPresent(each -> visit(each, isStored));
+    }
+  }
+
+  private static List<TableName> sourcesOfLastBuild(TableSnapshot view) {
+    List<TableName> names = new ArrayList<>();
+    view.materialization()
+        .flatMap(Materialization::build)
+        .ifPresent(
+            build -> {
+              names.addAll(build.sources().views());
+              names.addAll(build.sources().tables());
+            });
+    view.materialization().ifPresent(stored -> names.addAll(stored.sources()));
+    return names;
+  }
+
+  private static Optional<NamesInText> namesIn(TableSnapshot view) {
     try {
-      return ViewDefinitions.names(new StatementParser(GrammarLimits.DEFAULT), view)
-          .map(NamesInText::tables);
+      return DeepStackExecutor.call(
+          "view-text",
+          () -> ViewDefinitions.names(new StatementParser(GrammarLimits.DEFAULT), view));
     } catch (NyalaException e) {
+      if (e.code() == ErrorCode.CANCELED) {
+        throw e;
+      }
       return Optional.empty(); // the error could quote a text that the user may not see
     }
   }

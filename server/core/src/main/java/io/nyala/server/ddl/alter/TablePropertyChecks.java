@@ -29,6 +29,7 @@ public final class TablePropertyChecks {
           "table_type",
           TableMarks.CLAIM_PARAMETER,
           BucketFileNames.BUCKETS_ALTERED_PARAMETER,
+          Materialization.VIEW_AUTHOR_PARAMETER,
           Materialization.BUILD_PARAMETER);
 
   private TablePropertyChecks() {}

@@ -1,5 +1,8 @@
 package io.nyala.server.ddl.alter;
 
+import io.nyala.planner.analyzer.table.ViewSources;
+import io.nyala.planner.authorization.ViewRead;
+import io.nyala.planner.authorization.ViewShares;
 import io.nyala.planner.parser.AlterStatement.Rename;
 import io.nyala.planner.parser.Statement.PartitionKey;
 import io.nyala.server.ddl.table.PolicyPreservation;
@@ -63,6 +66,7 @@ public final class TableRename {
     }
     context.requireOnAllColumns(AccessAction.SELECT, table);
     authorizeTarget(catalog, context, table.name(), target);
+    requireSourcesStayChecked(context, table, target);
     Map<String, Set<String>> tags =
         TagPreservation.missingTags(context, table, target, new TableTags(table.parameters()));
     if (table.isView() && !tags.isEmpty()) {
@@ -101,6 +105,28 @@ public final class TableRename {
               editor.addColumnTags(table.name(), context.user(), tags);
               editor.rename(table.name(), target, context.user());
             });
+  }
+
+  /** A view that moves to the tenant of its table reads that table without further checks. */
+  private static void requireSourcesStayChecked(
+      StatementContext context, TableSnapshot view, TableName target) {
+    ViewShares shares = context.viewShares();
+    if (shares.haveSameTenant(view.name(), target)) {
+      return;
+    }
+    for (ViewRead read : ViewSources.readsOf(view, context.snapshot(), context.accessControl())) {
+      if (read.view().equals(view.name())
+          && shares.haveSameTenant(target, read.source().table())
+          && !shares.mayDefine(read)) {
+        throw HiveErrors.accessDenied(
+            context.user(),
+            "may not move the view ["
+                + view.name()
+                + "] to "
+                + target.database()
+                + ": this needs SELECT on all that the view reads, without a row filter or mask");
+      }
+    }
   }
 
   /** Checks that the user may give a table the name {@code target}. */

@@ -44,6 +44,7 @@ public final class CreateTableText {
           "comment",
           RemoteTableKind.HANDLER_PARAMETER,
           FormatChange.STAMP_PARAMETER,
+          Materialization.VIEW_AUTHOR_PARAMETER,
           Materialization.BUILD_PARAMETER);
 
   private final List<String> lines = new ArrayList<>();

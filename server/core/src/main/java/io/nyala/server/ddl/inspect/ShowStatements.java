@@ -304,7 +304,7 @@ record ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStor
         .parameters()
         .entrySet()
         .stream()
-        .filter(entry -> !entry.getKey().equals(Materialization.BUILD_PARAMETER))
+        .filter(entry -> !Materialization.SIGNED_PARAMETERS.contains(entry.getKey()))
         .filter(entry -> mayReadAllData || !StatisticsParameters.revealsTableData(entry.getKey()))
         .collect(
             Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (a, b) -> a, TreeMap::new));

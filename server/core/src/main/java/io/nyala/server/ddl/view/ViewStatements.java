@@ -1,6 +1,7 @@
 package io.nyala.server.ddl.view;
 
 import io.nyala.planner.analyzer.ViewAnalysis;
+import io.nyala.planner.context.ViewAuthors;
 import io.nyala.planner.parser.AlterStatement.AlterViewAs;
 import io.nyala.planner.parser.DefinitionStatement.CreateView;
 import io.nyala.planner.parser.DefinitionStatement.DropView;
@@ -72,7 +73,7 @@ public final class ViewStatements {
                 keyCount,
                 statement.queryText(),
                 analysis.expandedText(),
-                parameters,
+                withAuthor(context, analysis, parameters),
                 existing.isPresent()));
   }
 
@@ -99,8 +100,14 @@ public final class ViewStatements {
                 keyCount,
                 statement.definition().queryText(),
                 analysis.expandedText(),
-                parameters,
+                withAuthor(context, analysis, parameters),
                 true));
+  }
+
+  private static Map<String, String> withAuthor(
+      StatementContext context, ViewAnalysis view, Map<String, String> parameters) {
+    return ViewAuthors.withAuthor(
+        context.accessControl(), context.user(), view.name(), view.expandedText(), parameters);
   }
 
   /** Removes the properties with which Spark and Nyala would misread a query that Nyala stores. */

@@ -1,0 +1,59 @@
+package io.nyala.planner.authorization;
+
+import io.nyala.planner.authorization.ViewRead.Reference;
+import io.nyala.planner.authorization.ViewRead.Source;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.security.AccessControl;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Collects which view refers to which table, during one pass of the analysis. */
+public final class ViewReferences {
+  /** The views that are being expanded, innermost first. */
+  private final Deque<TableSnapshot> openViews = new ArrayDeque<>();
+
+  /** The references by outermost view. Their columns are known only when the pass has ended. */
+  private final Map<TableName, List<Supplier<Reference>>> references = new LinkedHashMap<>();
+
+  /** Runs the expansion of a view, to which the references that are added meanwhile belong. */
+  public <T> T within(TableSnapshot view, Supplier<T> expansion) {
+    openViews.push(view);
+    try {
+      return expansion.get();
+    } finally {
+      openViews.pop();
+    }
+  }
+
+  /** Adds a reference of the view that is being expanded, if there is such a view. */
+  public void add(Supplier<Source> source) {
+    TableSnapshot view = openViews.peek();
+    if (view != null) {
+      listFor(view).add(() -> new Reference(view, source.get(), false));
+    }
+  }
+
+  /** Adds the references from which the rows of a materialized view were computed. */
+  public void addStored(TableSnapshot view, List<Reference> stored) {
+    stored.forEach(reference -> listFor(view).add(() -> reference));
+  }
+
+  private List<Supplier<Reference>> listFor(TableSnapshot view) {
+    TableSnapshot outermost = openViews.isEmpty() ? view : openViews.getLast();
+    return references.computeIfAbsent(outermost.name(), name -> new ArrayList<>());
+  }
+
+  List<ViewRead> reads(AccessControl signer) {
+    List<ViewRead> reads = new ArrayList<>();
+    references.forEach(
+        (view, below) ->
+            reads.addAll(ViewRead.among(below.stream().map(Supplier::get).toList(), view, signer)));
+    return reads;
+  }
+}
