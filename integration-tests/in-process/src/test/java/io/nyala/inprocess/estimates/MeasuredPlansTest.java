@@ -389,17 +389,17 @@ class MeasuredPlansTest {
   }
 
   @Test
-  void noConditionIsTestedOnRowsOutsideAView() {
+  void noEstimateIsShownForRowsOutsideAView() {
     run(admin("unanalyzed"), "create view few as select * from items where abs(id) < 10");
     TestAccessControl policies =
         new TestAccessControl().allow("ann", "unanalyzed/few").allow("ann", "unanalyzed/stores");
-    // Any privilege on the table lets a user see plans that name it.
+    // Any privilege on the table lets a user see its name.
     policies.allow("ann", AccessAction.UPDATE, "unanalyzed/items");
     Client ann = client("ann", "unanalyzed", policies);
     String sql = "select count(*) from few f join stores t on f.store = t.id where f.id > ";
 
-    assertThat(explain(ann, sql + 1111).replace("1111", "9999"))
-        .isEqualTo(explain(ann, sql + 9999));
+    assertThat(ann.ask("explain " + sql + 1111).error()).contains("may not see this plan");
+    assertThat(ann.ask(sql + 1111).difference(ann.ask(sql + 9999))).isEmpty();
   }
 
   @Test

@@ -308,6 +308,55 @@ final class ViewsOverHiddenTablesTest {
         .hasSize(1);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "select a, concealed c from patterns where concealed rlike '^x$'",
+        "select a, concealed c from patterns join staff on a = salary",
+        "select a, concealed c from patterns where a in (select salary from staff)",
+        "select max(a) a, concealed c from patterns group by concealed having max(a) = 1",
+        "select salary a, (select max(concealed) from patterns where a = salary) c from staff where salary = 1"
+      })
+  void expressionsOfTheReaderSeeNoRowThatAViewDrops(String query) {
+    create(
+        "create or replace view some_rows as " + query,
+        "create or replace view probing as select a from some_rows where 'x' rlike c");
+    LocalServer.Client eve =
+        server.client(
+            "eve",
+            new TestAccessControl()
+                .allow("eve", "default/some_rows")
+                .allow("eve", "default/probing"));
+    for (String statement :
+        List.of(
+            "select a from some_rows where 'x' rlike c",
+            "select a from some_rows where assert_true(c = 'x') is null",
+            "select a from probing",
+            "select count(*) from some_rows where c >= 'a'",
+            "select v.a from some_rows v join some_rows w on v.c = regexp_extract('x', w.c, 0)",
+            "select a from some_rows v where exists (select 1 from some_rows w where w.a = v.a and 'x' rlike w.c)")) {
+      StatementOutcome outcome = eve.ask(statement);
+      assertThat(outcome.error() + outcome.text()).as(statement).isEqualTo("[[1]]");
+    }
+  }
+
+  @Test
+  void neitherProgressNorPlanTellsOfAPartitionThatAViewDrops() {
+    create(
+        "create table visits (a int) partitioned by (p string)",
+        "insert into visits values (1, 'open'), (2, 'closed')",
+        "create view open_visits as select p from visits where a = 1");
+    LocalServer.Client eve =
+        server.client(
+            "eve",
+            new TestAccessControl()
+                .allow("eve", "default/open_visits")
+                .allow("eve", AccessAction.UPDATE, "default/visits"));
+    String query = "select count(*) from open_visits where p = ";
+    assertThat(eve.ask(query + "'closed'").difference(eve.ask(query + "'absent'"))).isEmpty();
+    assertThat(eve.ask("explain " + query + "'closed'").error()).startsWith("ACCESS_DENIED");
+  }
+
   @Test
   void aRowFilterOpensNoPlan() {
     LocalServer.Client cat =

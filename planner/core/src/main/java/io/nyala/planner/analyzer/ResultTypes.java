@@ -71,6 +71,9 @@ final class ResultTypes {
         || (rel instanceof Sort sort && sort.getSortExps().isEmpty())) {
       rel = rel.getInput(0);
     }
+    if (rel instanceof SecureScan view && view.isViewBarrier()) {
+      return keepsCapitalsOfFields(view.innerTree());
+    }
     return rel instanceof SecureScan scan
         && Set.of(StorageFormat.Kind.ORC, StorageFormat.Kind.PARQUET)
             .contains(scan.table().storage().kind());

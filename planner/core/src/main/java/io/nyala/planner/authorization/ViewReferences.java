@@ -4,6 +4,7 @@ import io.nyala.planner.authorization.ViewRead.Reference;
 import io.nyala.planner.authorization.ViewRead.Source;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,16 +19,20 @@ public final class ViewReferences {
   /** The views that are being expanded, innermost first. */
   private final Deque<TableSnapshot> openViews = new ArrayDeque<>();
 
+  private final Deque<List<Supplier<Source>>> sourcesOfOpenViews = new ArrayDeque<>();
+
   /** The references by outermost view. Their columns are known only when the pass has ended. */
   private final Map<TableName, List<Supplier<Reference>>> references = new LinkedHashMap<>();
 
   /** Runs the expansion of a view, to which the references that are added meanwhile belong. */
   public <T> T within(TableSnapshot view, Supplier<T> expansion) {
     openViews.push(view);
+    sourcesOfOpenViews.push(new ArrayList<>());
     try {
       return expansion.get();
     } finally {
       openViews.pop();
+      sourcesOfOpenViews.pop();
     }
   }
 
@@ -35,8 +40,16 @@ public final class ViewReferences {
   public void add(Supplier<Source> source) {
     TableSnapshot view = openViews.peek();
     if (view != null) {
+      sourcesOfOpenViews.element().add(source);
       listFor(view).add(() -> new Reference(view, source.get(), false));
     }
+  }
+
+  /** Returns whether the user may select all that the text of the view being expanded reads. */
+  public boolean maySelectSources(AccessControl control, AccessContext user) {
+    return sourcesOfOpenViews.element().stream()
+        .flatMap(source -> source.get().requests().stream())
+        .allMatch(request -> control.isAllowed(user, request));
   }
 
   /** Adds the references from which the rows of a materialized view were computed. */

@@ -86,6 +86,9 @@ final class OriginTracer {
   }
 
   private TracedNode traceScan(SecureScan scan) {
+    if (scan.isViewBarrier()) {
+      return traceOperator(scan.innerTree());
+    }
     Optional<Dataset> dataset = datasetOfTable.apply(scan.table());
     List<Set<Origin>> columns = new ArrayList<>();
     for (String name : scan.getRowType().getFieldNames()) {

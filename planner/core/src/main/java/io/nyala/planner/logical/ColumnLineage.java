@@ -36,7 +36,7 @@ public final class ColumnLineage {
   /** Returns the origins of each output column, in order. */
   public static List<Set<SourceColumn>> of(RelNode rel) {
     if (rel instanceof SecureScan scan) {
-      return scanOrigins(scan, of(scan.innerTree()));
+      return scan.isViewBarrier() ? of(scan.innerTree()) : scanOrigins(scan, of(scan.innerTree()));
     }
     if (rel instanceof RawTableScan scan) {
       return scanOrigins(scan);

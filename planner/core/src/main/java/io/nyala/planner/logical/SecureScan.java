@@ -111,6 +111,13 @@ public final class SecureScan extends AbstractRelNode {
     return accessDecision;
   }
 
+  /**
+   * Returns whether this is a view without a policy, whose own conditions hide rows from the user.
+   */
+  public boolean isViewBarrier() {
+    return table.isView() && !isRowFiltered && maskedColumns.isEmpty();
+  }
+
   public boolean hasRowFilter() {
     return isRowFiltered;
   }

@@ -12,6 +12,7 @@ import io.nyala.planner.rule.ScanConditionCollection;
 import io.nyala.planner.rule.ScanPushDown;
 import io.nyala.planner.rule.SharedRowsFiltering;
 import io.nyala.planner.rule.SharedRowsPruning;
+import io.nyala.planner.rule.ViewBarriers;
 import io.nyala.planner.rule.aggregate.AggregatePushDown;
 import io.nyala.planner.rule.aggregate.AggregateRewrite;
 import io.nyala.planner.rule.aggregate.AggregateSimplification;
@@ -117,7 +118,7 @@ public final class Optimizer {
    * rewritten to use materialized views.
    */
   public RelNode prepare(RelNode rel, MaterializedViewRewriter viewRewriting) {
-    RelNode prepared = runPhasesBeforeViewRewriting(rel);
+    RelNode prepared = runPhasesBeforeViewRewriting(ViewBarriers.removeNeedless(rel));
     RelNode rewritten = usesMaterializedViews ? viewRewriting.apply(prepared) : prepared;
     verifier.verify("materialized-views", rel.getRowType(), rewritten, false, true);
     return run(

@@ -79,9 +79,12 @@ final class ScanPlanner {
     return plannedScans;
   }
 
-  /** Returns whether the nodes that are being planned are the contents of a SecureScan. */
+  /**
+   * Returns whether the nodes that are being planned are the contents of a SecureScan other than
+   * the barrier of a view.
+   */
   boolean isInsideSecureScan() {
-    return !enclosingScans.isEmpty();
+    return !enclosingScans.stream().allMatch(SecureScan::isViewBarrier);
   }
 
   PhysicalRel planSecureScan(SecureScan scan, RelPlanner planner) {
@@ -97,9 +100,11 @@ final class ScanPlanner {
       // Statistics of hidden rows have shaped the view's joins, and thus the placement of its rows.
       inner = fragments.distributeEvenly(List.of(inner), estimate);
     }
-    if (isProtected) {
+    if (isProtected || scan.isViewBarrier()) {
       inner = withPolicyBarrier(inner);
       planner.recordExplainDetail(inner.node(), scan.getRowType(), estimate.rows(), List.of());
+    }
+    if (isProtected) {
       fragments.endProtectedScan(
           inner.node(),
           new ProtectedScanDescription(

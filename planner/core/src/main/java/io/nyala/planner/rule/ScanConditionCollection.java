@@ -34,6 +34,7 @@ import org.apache.calcite.rel.core.Union;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
+import org.apache.calcite.rex.RexFieldAccess;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexShuttle;
@@ -154,7 +155,12 @@ public final class ScanConditionCollection {
     boolean isInnerConcealed =
         isConcealed || scan.hasRowFilter() || scan.accessDecision().isPolicySubqueryScan();
     List<RexNode> entering = new ArrayList<>();
-    for (RexNode condition : conditions) {
+    // A user's function must not see the partition values of rows that a view drops.
+    List<RexNode> harmless =
+        scan.table().isView()
+            ? usableParts(scan, conditions, part -> !passesFieldToUserFunction(part)).toList()
+            : conditions;
+    for (RexNode condition : harmless) {
       List<String> masked =
           ReferencedFields.of(condition).toList().stream()
               .filter(scan::isMasked)
@@ -174,6 +180,17 @@ public final class ScanConditionCollection {
     }
     RelNode inner = collect(scan.innerTree(), entering, isInnerConcealed);
     return inner == scan.innerTree() ? scan : scan.withInner(inner);
+  }
+
+  private static boolean passesFieldToUserFunction(RexNode rex) {
+    if (rex instanceof RexFieldAccess access) {
+      return passesFieldToUserFunction(access.getReferenceExpr());
+    }
+    return rex instanceof RexCall call
+        && (call.getOperator() instanceof UserSqlFunction
+            ? !ReferencedFields.of(call).isEmpty()
+            : call.getOperands().stream()
+                .anyMatch(ScanConditionCollection::passesFieldToUserFunction));
   }
 
   private static boolean mayPrune(TableSnapshot table, String column) {

@@ -439,7 +439,9 @@ class AuthorizationTest {
         .mask("ann", "default.flights", "delay", "0");
     Analysis analysis = fixture.analyze("ann", "select origin from v_flights");
     assertThat(access.asked()).containsExactly("SELECT default/v_flights/origin");
-    SecureScan scan = scans(analysis.root()).get(0);
+    SecureScan barrier = scans(analysis.root()).get(0);
+    assertThat(barrier.isViewBarrier()).isTrue();
+    SecureScan scan = scans(barrier.innerTree()).get(0);
     assertThat(scan.hasRowFilter()).isTrue();
     assertThat(scan.maskedColumns()).containsExactly("delay");
     assertThat(scan.accessDecision().user()).isEqualTo("ann");
@@ -465,7 +467,8 @@ class AuthorizationTest {
     assertThat(PlannerFixture.explain(view.innerTree()))
         .contains("LogicalFilter(condition=[>($1, 9)])");
     assertThat(PlannerFixture.explain(analysis.root())).doesNotContain("9)").doesNotContain("'?'");
-    assertThat(scans(view.innerTree()).get(0).table().name()).hasToString("default.flights");
+    SecureScan barrier = scans(view.innerTree()).get(0);
+    assertThat(scans(barrier.innerTree()).get(0).table().name()).hasToString("default.flights");
   }
 
   @Test

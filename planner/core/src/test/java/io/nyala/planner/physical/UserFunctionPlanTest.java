@@ -128,6 +128,23 @@ class UserFunctionPlanTest {
   }
 
   @Test
+  void onlyBuiltInFunctionsPruneAViewThatHidesRows() {
+    catalog.view(
+        "part",
+        "select x, dt from default.logs where x > 0",
+        new Column("x", DataType.INT, ""),
+        new Column("dt", DataType.STRING, ""));
+    access.allow("ann", "default/part").allow("ann", "default/f");
+
+    assertThat(partitionsOfQuery("ann", "select x from part where f(dt) = 2")).hasSize(3);
+    assertThat(functions.evaluatedArguments()).isEmpty();
+    for (String condition : List.of("dt = 'a'", "dt rlike '^a'", "length(dt) = f('z')")) {
+      assertThat(partitionsOfQuery("ann", "select x from part where " + condition))
+          .containsExactly("dt=a");
+    }
+  }
+
+  @Test
   void constantCallsOfAProtectedViewPrune() {
     catalog.view(
         "recent",

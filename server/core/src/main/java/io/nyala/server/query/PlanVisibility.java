@@ -42,7 +42,8 @@ final class PlanVisibility {
 
   /**
    * Returns whether the user may see the plan. The user must be allowed to see each table that the
-   * statement reads through a view, and also the following columns:
+   * statement reads through a view, to select the columns that the views use, and to see the
+   * following columns:
    *
    * <ul>
    *   <li>for a table that is read only through views: all columns
@@ -67,6 +68,9 @@ final class PlanVisibility {
       TableName name = table.name();
       objectsInPlan.add(new TableObject(name.database(), name.table()));
       for (String column : table.columns()) {
+        if (!analysis.grantedAccess().mayRead(name, column)) {
+          return false; // estimates and counts would describe the rows that the view drops
+        }
         objectsInPlan.add(new ColumnObject(name.database(), name.table(), column));
       }
     }

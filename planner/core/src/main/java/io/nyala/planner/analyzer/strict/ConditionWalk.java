@@ -88,6 +88,10 @@ record ConditionWalk(PlannerContext context, List<TableName> namedTables) {
   }
 
   private void visitScan(SecureScan scan, List<Condition> conditions) {
+    if (scan.isViewBarrier()) {
+      visit(scan.innerTree(), conditions);
+      return;
+    }
     if (scan.table().isView()) {
       // The view's query lies below the projection of the masks, and below the row filter.
       RelNode filtered = scan.innerTree().getInput(0);

@@ -8,6 +8,7 @@ import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.authorization.ColumnUse;
 import io.nyala.planner.authorization.TableUse;
+import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.logical.ColumnLineage;
 import io.nyala.planner.logical.ColumnLineage.SourceColumn;
 import io.nyala.planner.logical.Projection;
@@ -26,9 +27,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Project;
+import org.apache.calcite.rel.core.Union;
 import org.apache.calcite.rel.logical.LogicalProject;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexUtil;
 
 /**
  * Expands a view to its query. See {@link ViewDefinitions} for the meaning of its text. The user
@@ -110,9 +114,44 @@ final class ViewExpander {
               new ColumnUse(policyReads, column.name()),
               query.fields().get(i).sourceTableColumns()));
     }
-    RelNode rows = Projection.of(query.rel(), typedColumns);
+    RelNode rows =
+        hidesRowsFromUser(query.rel())
+            ? withBarrier(view, query.rel(), typedColumns)
+            : Projection.of(query.rel(), typedColumns);
     return new AnalyzedQuery(
         applyViewPolicy(view, tableReferenceKey, rows, fields, policyReads), fields);
+  }
+
+  private boolean hidesRowsFromUser(RelNode query) {
+    PlannerContext context = analysisContext.plannerContext();
+    return analysisContext.accessTracker().isSecondPass()
+        && mayDropRows(query)
+        && !analysisContext
+            .accessTracker()
+            .viewReferences()
+            .maySelectSources(context.accessControl(), context.accessContext());
+  }
+
+  private static boolean mayDropRows(RelNode rel) {
+    boolean keepsRows =
+        rel instanceof SecureScan
+            || rel instanceof Union
+            || (rel instanceof Project project
+                && RexUtil.SubQueryFinder.find(project.getProjects()) == null);
+    return !keepsRows || rel.getInputs().stream().anyMatch(ViewExpander::mayDropRows);
+  }
+
+  /** Keeps the optimizer from running the user's expressions before the conditions of the view. */
+  private RelNode withBarrier(TableSnapshot view, RelNode query, List<RexNode> columns) {
+    List<String> names = view.allColumns().stream().map(Column::name).toList();
+    TablePolicy none = new TablePolicy(Optional.empty(), Map.of(), 0);
+    return SecureScan.create(
+        analysisContext.cluster(),
+        LogicalProject.create(query, List.of(), columns, names, Set.of()),
+        view,
+        AccessDecisions.ofScan(analysisContext, view.name(), names, none, Set.of()),
+        false,
+        Set.of());
   }
 
   private boolean needsInheritedTags(TableSnapshot view, TableUse use) {

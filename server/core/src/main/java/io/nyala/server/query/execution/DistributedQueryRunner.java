@@ -102,7 +102,12 @@ public final class DistributedQueryRunner implements QueryRunner {
       ExecutionListener listener,
       CancellationToken cancellation,
       Consumer<QueryExecution> onSubmit) {
-    ProgressRedaction progressRedaction = ProgressRedaction.of(plan, options.hiddenNodes());
+    // The stages and totals of a hidden plan would describe the rows that its views drop.
+    boolean isPlanHidden = options.profiledPlan().filter(each -> !each.isVisible()).isPresent();
+    ProgressRedaction progressRedaction =
+        isPlanHidden
+            ? ProgressRedaction.ofHiddenPlan()
+            : ProgressRedaction.of(plan, options.hiddenNodes());
     Set<Integer> nodesWithoutRowCount =
         RowCountRedaction.findNodesToRedact(plan, options.hiddenNodes());
     RunSupervisor supervisor = options.supervisor();
@@ -121,7 +126,10 @@ public final class DistributedQueryRunner implements QueryRunner {
                 supervisor.builds()));
     RunMeasurementCollector runProfile =
         new RunMeasurementCollector(
-            execution, options.hiddenNodes(), nodesWithoutRowCount, supervisor);
+            execution,
+            isPlanHidden ? RowCountRedaction.allNodesOf(plan) : options.hiddenNodes(),
+            nodesWithoutRowCount,
+            supervisor);
     ProfileSource source =
         options.profiledPlan().map(runProfile::sourceFor).orElse(ProfileSource.NONE);
     QueryProfile profile;

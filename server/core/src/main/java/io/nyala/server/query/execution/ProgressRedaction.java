@@ -22,7 +22,11 @@ final class ProgressRedaction {
   private final Set<Integer> hiddenFragments;
   private final Set<Integer> singleTaskFragments;
 
-  private ProgressRedaction(Set<Integer> hiddenFragments, Set<Integer> singleTaskFragments) {
+  private final boolean isPlanHidden;
+
+  private ProgressRedaction(
+      Set<Integer> hiddenFragments, Set<Integer> singleTaskFragments, boolean isPlanHidden) {
+    this.isPlanHidden = isPlanHidden;
     this.hiddenFragments = Set.copyOf(hiddenFragments);
     this.singleTaskFragments = Set.copyOf(singleTaskFragments);
   }
@@ -54,7 +58,12 @@ final class ProgressRedaction {
    */
   static ProgressRedaction forFragments(
       Set<Integer> hiddenFragmentIds, Set<Integer> singleTaskFragmentIds) {
-    return new ProgressRedaction(hiddenFragmentIds, singleTaskFragmentIds);
+    return new ProgressRedaction(hiddenFragmentIds, singleTaskFragmentIds, false);
+  }
+
+  /** Creates a redaction that reports the whole query as one task. */
+  static ProgressRedaction ofHiddenPlan() {
+    return new ProgressRedaction(Set.of(), Set.of(), true);
   }
 
   private static boolean containsAny(PlanNode node, Set<Integer> ids) {
@@ -69,6 +78,11 @@ final class ProgressRedaction {
    *     RUNNING}
    */
   QueryProgress redact(List<FragmentProgress> fragments, String state) {
+    if (isPlanHidden) {
+      int done = state.equals("SUCCEEDED") ? 1 : 0;
+      return new QueryProgress(
+          List.of(new QueryProgress.Stage("Query", state, 1, done, 1 - done, 0)));
+    }
     List<QueryProgress.Stage> stages = new ArrayList<>();
     for (FragmentProgress fragment : fragments) {
       if (!hiddenFragments.contains(fragment.fragmentId())) {

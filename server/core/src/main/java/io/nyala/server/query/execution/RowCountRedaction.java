@@ -100,6 +100,17 @@ final class RowCountRedaction {
     return redaction.redactedNodes;
   }
 
+  static Set<Integer> allNodesOf(DistributedPlan plan) {
+    Set<Integer> ids = new HashSet<>();
+    plan.fragments().forEach(fragment -> addSubtree(fragment.root(), ids));
+    return ids;
+  }
+
+  private static void addSubtree(PlanNode node, Set<Integer> ids) {
+    ids.add(node.id());
+    node.inputs().forEach(input -> addSubtree(input, ids));
+  }
+
   private void findNodesThatMayStopEarly(PlanNode node, boolean mayStopEarly) {
     if (mayStopEarly) {
       nodesThatMayStopEarly.add(node.id());
