@@ -1,11 +1,13 @@
 package io.nyala.security.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.nyala.security.admin.rights.PolicyGrants;
 import io.nyala.security.admin.rights.RoleGrants;
 import io.nyala.security.admin.store.PolicyStore;
+import io.nyala.security.ranger.policy.LeavingMembers;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.TagMatch;
 import java.time.InstantSource;
@@ -138,6 +140,30 @@ class PolicyGrantsTest {
     assertThat(roles.mayRevoke("alice", "interns", false)).isFalse();
     assertThat(roles.mayRevoke("alice", "interns", true)).isTrue();
     assertThat(roles.mayGrant("alice", "interns")).isTrue();
+  }
+
+  @Test
+  void aRoleInTheConditionOfADenialRestrictsOnlyItsMembers() {
+    policy(
+        0,
+        STAFF,
+        ("'denyPolicyItems': [{'groups': ['public'], %s,"
+                + " 'conditions': [{'type': '_expression', 'values': ['IS_IN_ROLE(\\'interns\\')']}]}]")
+            .formatted(SELECT));
+    assertThat(mayGrant("staff")).isTrue();
+    RangerRole role = new RangerRole();
+    role.setName("interns");
+    role.setUsers(List.of(new RoleMember("alice", true)));
+    admin.roles().create(role, "root");
+    assertThat(mayGrant("staff")).isFalse();
+    assertThat(new RoleGrants(admin).mayRevoke("alice", "interns", false)).isFalse();
+    RangerRole emptied = new RangerRole();
+    emptied.setName("interns");
+    assertThat(admin.policies().listOfService(SERVICE))
+        .filteredOn(new LeavingMembers(List.of(role), List.of(emptied))::mayEscapeConditionOf)
+        .hasSize(1);
+    assertThatThrownBy(() -> admin.roles().delete(role.getId(), "root"))
+        .hasMessageContaining("still used in policy");
   }
 
   @Test

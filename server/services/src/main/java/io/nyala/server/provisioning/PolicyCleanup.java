@@ -3,6 +3,7 @@ package io.nyala.server.provisioning;
 import static java.util.Objects.requireNonNull;
 
 import io.nyala.security.ranger.policy.LeavingMembers;
+import io.nyala.security.ranger.policy.PolicyConditions;
 import io.nyala.security.ranger.policy.PolicyJson;
 import java.util.Collections;
 import java.util.List;
@@ -68,6 +69,10 @@ record PolicyCleanup(
     Set<String> own = roles.names();
     List<Map.Entry<RangerRole, Set<String>>> implied = roles.withImpliedRoles();
     for (RangerPolicy policy : policies) {
+      if (implied.stream()
+          .anyMatch(role -> PolicyConditions.restrictsRoles(policy, role.getValue()))) {
+        plan.warn(TenantRoles.conditionWarning(policy));
+      }
       boolean isOnDatabases = isOfService(policy) && PolicyInspection.namesAny(policy, databases);
       if (!isOnDatabases
           && PolicyJson.allItemsOf(policy)

@@ -94,6 +94,9 @@ record TenantRoles(String tenant, PublicApiClient client, List<RangerRole> all) 
         .filter(policy -> !client.service().equals(policy.getService()))
         .forEach(policies::add);
     for (RangerPolicy policy : policies) {
+      if (leaving.mayEscapeConditionOf(policy)) {
+        plan.warn(conditionWarning(policy));
+      }
       String names = String.join(", ", leaving.keepRestrictedBy(policy));
       if (!names.isEmpty()) {
         String label = PolicyInspection.label(policy);
@@ -208,5 +211,10 @@ record TenantRoles(String tenant, PublicApiClient client, List<RangerRole> all) 
       find(each.nameIn(tenant)).ifPresent(role -> found.add(Map.entry(role, implied)));
     }
     return found;
+  }
+
+  static String conditionWarning(RangerPolicy policy) {
+    return PolicyInspection.label(policy)
+        + " tests a role in a condition, and may stop restricting former members. Change that policy first";
   }
 }

@@ -15,6 +15,7 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItemCondition;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 import org.apache.ranger.plugin.model.RangerRole;
 import org.apache.ranger.plugin.model.RangerServiceDef;
@@ -115,7 +116,12 @@ public final class DelegatedAdministration {
      * restrict access.
      */
     boolean mightBeCoveredBy(RangerPolicyItem item) {
-      return isCoveredBy(item) || item.getUsers().stream().anyMatch(USER_PLACEHOLDERS::contains);
+      return (isCoveredBy(item) || item.getUsers().stream().anyMatch(USER_PLACEHOLDERS::contains))
+          && mightMeet(item.getConditions());
+    }
+
+    boolean mightMeet(List<RangerPolicyItemCondition> conditions) {
+      return PolicyConditions.mayHoldFor(conditions, user, groups, roles);
     }
   }
 
@@ -344,6 +350,9 @@ public final class DelegatedAdministration {
    * Returns whether a policy might deny the user some access, or hide rows or values from the user.
    */
   private static boolean restrictsUser(RangerPolicy policy, Grantor grantor, Set<String> accesses) {
+    if (!grantor.mightMeet(policy.getConditions())) {
+      return false;
+    }
     if (policy.getPolicyType() == RangerPolicy.POLICY_TYPE_ROWFILTER) {
       return hidesData(
           policy.getRowFilterPolicyItems(),

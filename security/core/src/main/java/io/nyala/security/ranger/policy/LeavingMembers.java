@@ -97,6 +97,17 @@ public final class LeavingMembers {
     return leavers.isEmpty();
   }
 
+  /** Returns whether a member loses a role on which a restricting condition depends. */
+  public boolean mayEscapeConditionOf(RangerPolicy policy) {
+    Set<String> lost =
+        leavers.stream()
+            .flatMap(
+                each ->
+                    each.rolesBefore().stream().filter(role -> !each.rolesAfter().contains(role)))
+            .collect(Collectors.toSet());
+    return PolicyConditions.restrictsRoles(policy, lost);
+  }
+
   /** Adds the members by name to the items that they would escape. Returns the added names. */
   public Set<String> keepRestrictedBy(RangerPolicy policy) {
     Set<String> added = new TreeSet<>();

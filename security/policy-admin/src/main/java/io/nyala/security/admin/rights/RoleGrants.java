@@ -5,6 +5,7 @@ import io.nyala.security.admin.store.PolicyStore;
 import io.nyala.security.ranger.RoleMembership;
 import io.nyala.security.ranger.policy.DelegatedAuthors;
 import io.nyala.security.ranger.policy.LeavingMembers;
+import io.nyala.security.ranger.policy.PolicyConditions;
 import io.nyala.security.ranger.policy.PolicyJson;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,6 +85,10 @@ public final class RoleGrants {
   private boolean isRestrictedByPolicy(String role) {
     Set<String> affectedRoles =
         LeavingMembers.withAncestors(List.of(role), store.roles().listAll());
+    // A member cannot be added to a condition, so conditions count in delegated rules too.
+    if (allPolicies().anyMatch(policy -> PolicyConditions.restrictsRoles(policy, affectedRoles))) {
+      return true;
+    }
     return allPolicies()
         .filter(policy -> DelegatedAuthors.authorOf(policy).isEmpty())
         .flatMap(
