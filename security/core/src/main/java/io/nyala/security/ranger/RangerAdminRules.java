@@ -7,6 +7,8 @@ import io.nyala.security.ranger.client.PublicApiClient.WriteKind;
 import io.nyala.security.ranger.client.RangerRefusals;
 import io.nyala.security.ranger.policy.DelegatedAdministration;
 import io.nyala.security.ranger.policy.DelegatedAuthors;
+import io.nyala.security.ranger.policy.LeavingMembers;
+import io.nyala.security.ranger.policy.PolicyConditions;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicySet;
 import io.nyala.security.ranger.policy.TagMatch;
@@ -81,10 +83,22 @@ record RangerAdminRules(PrivilegeStore store, RightsChangeAudit audit, UserIdent
   /** Refuses to let a holder of the admin option free members from the restrictions of roles. */
   void requireMayRemoveMembers(Set<String> roles) {
     PolicySet policies = store.downloadPolicyEngine().policySet();
-    Set<String> affected = RemainingGrants.withImpliedRoles(policies, roles);
-    if (policies.allPolicies().stream().anyMatch(policy -> restrictsAny(policy, affected))
+    Set<String> affected =
+        LeavingMembers.withAncestors(
+            List.copyOf(roles), TagMatch.orEmpty(policies.roles().getRangerRoles()));
+    if (policies.allPolicies().stream()
+            .anyMatch(
+                policy ->
+                    restrictsAny(policy, affected)
+                        || PolicyConditions.restrictsRoles(policy, affected))
         && !store.isAdministrator(user)) {
-      throw RoleRequests.deniedError(user, "role-revoke", roles);
+      // Only a holder of the admin option, who may read the roles, learns of their restrictions.
+      roles.forEach(role -> store.listRoleMembers(user, role));
+      throw new NyalaException(
+          ErrorCode.ACCESS_DENIED,
+          "User "
+              + user.user()
+              + " doesn't have necessary permission for role-revoke. The member would escape a denial, row filter or mask of the role. Ask an administrator of policies");
     }
   }
 
@@ -169,7 +183,9 @@ record RangerAdminRules(PrivilegeStore store, RightsChangeAudit audit, UserIdent
         kind == WriteKind.CREATE
             ? Optional.empty()
             : Optional.of(store.actingAs(user).readPolicy(policy.getId()));
-    if (old.isPresent() && !Objects.equals(old.get().getVersion(), policy.getVersion())) {
+    if (old.isPresent()
+        && policy.getVersion() != null
+        && !Objects.equals(old.get().getVersion(), policy.getVersion())) {
       throw RangerRefusals.conflictError();
     }
     boolean isDelegated =

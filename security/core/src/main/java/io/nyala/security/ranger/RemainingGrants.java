@@ -1,7 +1,7 @@
 package io.nyala.security.ranger;
 
 import io.nyala.security.ranger.policy.DelegatedAdministration;
-import io.nyala.security.ranger.policy.PolicySet;
+import io.nyala.security.ranger.policy.LeavingMembers;
 import io.nyala.security.ranger.policy.PolicyValidity;
 import io.nyala.security.ranger.policy.SystemDatabasePolicies;
 import io.nyala.security.ranger.policy.TagMatch;
@@ -110,28 +110,15 @@ record RemainingGrants(
   }
 
   private Set<String> rolesOf(Grantee grantee, Set<String> groups) {
+    List<RangerRole> all =
+        List.copyOf(TagMatch.orEmpty(engine.policySet().roles().getRangerRoles()));
     Set<String> roles =
         DelegatedAdministration.rolesOf(
-            grantee.kind() == Grantee.Kind.USER ? grantee.name() : "",
-            groups,
-            List.copyOf(TagMatch.orEmpty(engine.policySet().roles().getRangerRoles())));
+            grantee.kind() == Grantee.Kind.USER ? grantee.name() : "", groups, all);
     if (grantee.kind() == Grantee.Kind.ROLE) {
-      roles.addAll(withImpliedRoles(engine.policySet(), Set.of(grantee.name())));
+      roles.addAll(LeavingMembers.withAncestors(List.of(grantee.name()), all));
     }
     return roles;
-  }
-
-  /** Returns roles together with all roles that their members have by them. */
-  static Set<String> withImpliedRoles(PolicySet policies, Set<String> roles) {
-    Set<String> found = new HashSet<>(roles);
-    List<String> implied =
-        TagMatch.orEmpty(policies.roles().getRangerRoles()).stream()
-            .filter(
-                role ->
-                    role.getRoles().stream().anyMatch(member -> roles.contains(member.getName())))
-            .map(RangerRole::getName)
-            .toList();
-    return found.addAll(implied) ? withImpliedRoles(policies, found) : found;
   }
 
   private static boolean grantsAny(RangerPolicyItem item, Set<String> types) {

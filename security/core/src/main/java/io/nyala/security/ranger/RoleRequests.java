@@ -90,7 +90,7 @@ record RoleRequests(
   }
 
   /** Ranger answers alike for a missing role and a missing right. */
-  static NyalaException deniedError(UserIdentity user, String action, Set<String> roles) {
+  private static NyalaException deniedError(UserIdentity user, String action, Set<String> roles) {
     return new NyalaException(
         ErrorCode.ACCESS_DENIED,
         "User %s doesn't have necessary permission for %s on %s%s"

@@ -562,7 +562,9 @@ public final class InquiryResource {
    * if the record has no columns.
    */
   private static List<Question> questionsOfAuditRecord(JsonNode entry) {
-    if (entry.path("action").asText().equals(AdministeredPolicies.AUDIT_ACTION)) {
+    if (entry.path("action").asText().equals(AdministeredPolicies.AUDIT_ACTION)
+        || Set.of("@grant", "@request", "@policyadmin", "@tenant")
+            .contains(entry.path("resourceType").asText())) {
       return List.of();
     }
     Map<String, String> resource = InquiryRedaction.resourceOf(entry);

@@ -6,6 +6,7 @@ import io.nyala.security.admin.store.PolicyAdminException;
 import io.nyala.security.audit.AuditLog;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.audit.RefusalRateLimiter;
+import io.nyala.security.ranger.client.PolicyAdminClient;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.InstantSource;
 import java.util.List;
@@ -299,7 +300,9 @@ public final class CallerAuthorization {
                 : String.valueOf(request.getRemoteUser()),
             request.getRemoteAddr(),
             "",
-            ""),
+            isCoordinator(request)
+                ? Objects.toString(request.getParameter(PolicyAdminClient.QUERY_ID_PARAMETER), "")
+                : ""),
         new AuditRecord.Access(
             action,
             resource,
