@@ -581,8 +581,33 @@ final class TenantOversightTest {
                 }))
         .isTrue();
     assertThat(cluster.rows("boss_a", changes))
-        .contains("zqafilter", "zqashared")
+        .contains("zqafilter")
+        .containsOnlyOnce("zqashared")
         .doesNotContain("zqb");
     assertThat(cluster.ask("writer_a", changes).error()).startsWith("ACCESS_DENIED");
+  }
+
+  @Test
+  void theAuditHasEachChangeOfARoleOnce() {
+    cluster.apply(
+        "{'name': 'once', 'databases': ['once'], 'administrators': {'users': ['keeper']}}");
+    cluster.rows("admin", "grant role once_readers to user guest");
+    assertThat(cluster.ask("guest", "grant role once_writers to user guest").error())
+        .contains("permission");
+    cluster.apply(
+        "{'name': 'once', 'databases': ['once'], 'administrators': {'users': ['keeper']}}");
+    String changes = "select requser, result from sys.audit where access = ";
+    assertThat(
+            TestCluster.await(
+                () -> {
+                  if (!withRanger) {
+                    cluster.copyAuditOfPolicyAdmin();
+                  }
+                  return cluster.rows("keeper", changes + "'ROLE-UPDATE'").contains("admin");
+                }))
+        .isTrue();
+    assertThat(cluster.rows("keeper", changes + "'ROLE-GRANT' order by requser"))
+        .isEqualTo("[[admin, 1], [guest, 0]]");
+    var unused = cluster.tenants.remove(TenantCluster.identity("admin"), "once", true, false);
   }
 }

@@ -66,17 +66,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Applies and removes tenants with a real policy admin, and tries the resulting rights with SQL.
+ * Applies and removes tenants with the policy admin and with a mock of Ranger Admin, and tries the
+ * resulting rights with SQL.
  */
+@ParameterizedClass(name = "with Ranger: {0}")
+@ValueSource(booleans = {false, true})
 final class TenantLifeCycleTest {
   private static final UserIdentity ADMIN = identity("admin");
-  private static final InMemoryRecords ZOOKEEPER = new InMemoryRecords();
+  private static InMemoryRecords zooKeeper;
   private static final List<AuditRecord> AUDIT = new CopyOnWriteArrayList<>();
   private static final ActivePools POOLS =
       new ActivePools(new Pools(Map.of("nightly", 1), Set.of()));
@@ -89,10 +95,14 @@ final class TenantLifeCycleTest {
   private static MonitoringAccess access;
   private static TenantAdministration tenants;
 
-  @BeforeAll
-  static void start(@TempDir Path root) throws Exception {
+  @Parameter boolean withRanger;
+
+  @BeforeParameterizedClassInvocation
+  static void start(boolean withRanger, @TempDir Path root) throws Exception {
     directory = root;
-    policies = new PolicyServices(root, List.of());
+    zooKeeper = new InMemoryRecords();
+    AUDIT.clear();
+    policies = new PolicyServices(root, List.of(), Map.of(), withRanger);
     server = new LocalServer(root.resolve("server"), List.of("default"));
     AccessControl accessControl = policies.enforcement().accessControl();
     server.usePrivilegeStore(policies.enforcement().privilegeStore());
@@ -107,10 +117,10 @@ final class TenantLifeCycleTest {
             Clock.systemUTC());
     ScheduleStatements.addTo(driver.statements(), schedules, entry -> {});
     ScheduleTables.addTo(server.storage().systemTables(), schedules);
-    tenants = coordinator("first", ZOOKEEPER.connect(), server.tenants());
+    tenants = coordinator("first", zooKeeper.connect(), server.tenants());
   }
 
-  @AfterAll
+  @AfterParameterizedClassInvocation
   static void stop() {
     server.close();
     policies.close();
@@ -225,10 +235,10 @@ final class TenantLifeCycleTest {
                 + path
                 + "'], 'servers': ['kafka://b:9092/a_*']");
     String before = policiesAndRoles();
-    int writes = ZOOKEEPER.writeCount();
+    int writes = zooKeeper.writeCount();
     TenantChanges dryRun = tenants.apply(ADMIN, Optional.empty(), text, true);
     assertThat(policiesAndRoles()).isEqualTo(before);
-    assertThat(ZOOKEEPER.writeCount()).isEqualTo(writes);
+    assertThat(zooKeeper.writeCount()).isEqualTo(writes);
 
     assertThat(apply(text).changes()).contains("create database a").isEqualTo(dryRun.changes());
 
@@ -409,14 +419,14 @@ final class TenantLifeCycleTest {
   @Test
   void aPathThatCoordinatorsCouldNotReadBackIsNotStored() {
     String longest = (directory + "/abcdefghi".repeat(100)).substring(0, 999) + "x";
-    int writes = ZOOKEEPER.writeCount();
+    int writes = zooKeeper.writeCount();
 
     for (String path : List.of(longest, directory + "/\\ud800")) {
       assertThatThrownBy(() -> apply(file("k", "'paths': ['" + path + "']")))
           .hasMessageStartingWith("The tenant's declaration is not valid: paths[0]");
     }
 
-    assertThat(ZOOKEEPER.writeCount()).isEqualTo(writes);
+    assertThat(zooKeeper.writeCount()).isEqualTo(writes);
   }
 
   @Test
@@ -462,7 +472,8 @@ final class TenantLifeCycleTest {
             policy.formatted("everywhere", "\"n\", \"n2\"", "*", ""),
             policy.formatted("in_t", "\"n\", \"n2\"", "t", ""),
             policy.formatted("twice", "\"n2\"", "t", secondResource))) {
-      api(text.contains("twice") ? "admin" : "n_boss")
+      // Ranger wants one policy that delegates both databases.
+      api(withRanger || text.contains("twice") ? "admin" : "n_boss")
           .createPolicy(PolicyJson.read(text, RangerPolicy.class));
     }
 
@@ -494,7 +505,7 @@ final class TenantLifeCycleTest {
 
   private static int countRunsWithOneStepEach(Consumer<TenantAdministration> change) {
     for (int runs = 1; runs < 30; runs++) {
-      InMemoryRecords.Connection connection = ZOOKEEPER.connect();
+      InMemoryRecords.Connection connection = zooKeeper.connect();
       try {
         change.accept(
             coordinator(
@@ -532,7 +543,7 @@ final class TenantLifeCycleTest {
     List<CompletableFuture<Boolean>> runs = new ArrayList<>();
     for (String name : List.of("g1", "g2")) {
       TenantAdministration each =
-          coordinator(name, ZOOKEEPER.connect(), new Tenants(access.accessControl()));
+          coordinator(name, zooKeeper.connect(), new Tenants(access.accessControl()));
       String text = "{\"name\": \"" + name + "\", \"databases\": [\"g\"]}";
       runs.add(
           CompletableFuture.supplyAsync(
@@ -638,7 +649,12 @@ final class TenantLifeCycleTest {
     run("masker_boss", "grant select on table masker.t to user fan");
 
     assertDenied("fan", "revoke role club from user fan");
-    run("chair", "revoke role club from user fan");
+    if (withRanger) {
+      // Ranger would not let the chair add the member to the tenant's mask.
+      assertDenied("chair", "revoke role club from user fan");
+    } else {
+      run("chair", "revoke role club from user fan");
+    }
     assertThat(run("fan", "select s from masker.t")).isEqualTo("[[xxxxxx]]");
     filter("admin", "masker", "club", "x = 2");
     assertThat(ask("chair", "revoke role club from user chair").error()).contains("would escape");
