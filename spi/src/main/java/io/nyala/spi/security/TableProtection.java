@@ -28,6 +28,7 @@ public interface TableProtection {
    *
    * @param effect an opaque text; two rules with equal texts treat all users alike
    * @param hidesData false for a row filter or mask that consists only of exemptions
+   * @param isDelegated whether delegated administrators may change the policy
    * @param identifiers the lower-case words in the policy's SQL expressions, among them all columns
    *     that the expressions read
    */
@@ -37,6 +38,7 @@ public interface TableProtection {
       String policyName,
       String effect,
       boolean hidesData,
+      boolean isDelegated,
       Set<String> identifiers) {}
 
   /**
@@ -53,6 +55,16 @@ public interface TableProtection {
    * no other rule may precede them.
    */
   static Optional<Rule> findLostRule(List<Rule> before, List<Rule> after) {
+    // A delegated administrator could drop a rule that has taken the place of the platform's.
+    return findUnmatchedRule(before, after)
+        .or(() -> findUnmatchedRule(ofPlatform(before), ofPlatform(after)));
+  }
+
+  private static List<Rule> ofPlatform(List<Rule> rules) {
+    return rules.stream().filter(rule -> !rule.isDelegated()).toList();
+  }
+
+  private static Optional<Rule> findUnmatchedRule(List<Rule> before, List<Rule> after) {
     for (Kind kind : Kind.values()) {
       List<String> effects =
           after.stream().filter(rule -> rule.kind() == kind).map(Rule::effect).distinct().toList();

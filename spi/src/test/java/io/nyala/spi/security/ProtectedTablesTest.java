@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class ProtectedTablesTest {
   @Test
   void columnsWithEqualHashCodesGetTheirOwnAnswers() {
-    Rule mask = new Rule(Kind.MASK, 1, "mask", "NULL", true, Set.of());
+    Rule mask = new Rule(Kind.MASK, 1, "mask", "NULL", true, false, Set.of());
     TableProtection protection = (column, tags) -> column.equals("c0") ? List.of(mask) : List.of();
     ProtectedTables tables =
         new ProtectedTables(

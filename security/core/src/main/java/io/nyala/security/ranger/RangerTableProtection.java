@@ -1,6 +1,7 @@
 package io.nyala.security.ranger;
 
 import io.nyala.security.ranger.policy.ConditionExpression.Input;
+import io.nyala.security.ranger.policy.DelegatedAuthors;
 import io.nyala.security.ranger.policy.PolicyConditions;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicyValidity;
@@ -220,6 +221,7 @@ final class RangerTableProtection implements TableProtection {
         policy.getName(),
         effectOf(policy, column) + tagAttributesReadBy(policy, column),
         hidesData,
+        DelegatedAuthors.authorOf(policy).isPresent(),
         identifiers);
   }
 
