@@ -3,6 +3,7 @@ package io.nyala.inprocess.secrecy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.spi.security.AccessAction;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -55,6 +56,26 @@ final class TagPreservationTest {
     succeed("create table people (id int, ssn string)", "alter table people rename to persons");
     assertThat(tags("persons", "ssn")).contains("PII");
     assertThat(tags("persons", "id")).doesNotContain("PII");
+  }
+
+  @Test
+  void aDeniedUserCannotTakeTheTagsOffAView() {
+    TestAccessControl policies =
+        new TestAccessControl()
+            .allow("ann", "default/cards")
+            .allow("ann", "default/card_view")
+            .allow("ann", AccessAction.ALTER, "default/card_view");
+    LocalServer.Client ann = server.client("ann", policies);
+    succeed(
+        "create table cards (n string) tblproperties ('nyala.tags.n' = 'PCI')",
+        "create view card_view as select n from cards");
+    String untag = "alter view card_view set tblproperties ('nyala.tags.n' = '')";
+    assertThat(ann.ask(untag).error()).isEmpty();
+    policies.denyTag("ann", "PCI").changed();
+    assertThat(ann.ask("select n from card_view").error()).startsWith("ACCESS_DENIED");
+    assertThat(ann.ask(untag).error()).startsWith("ACCESS_DENIED");
+    succeed(untag);
+    assertThat(ann.ask("select n from card_view").error()).isEmpty();
   }
 
   @Test

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Collects the tables and columns that one statement accesses, and checks the user's privileges on
@@ -591,9 +592,7 @@ public final class AccessTracker {
   public Set<String> inheritedTagsOf(TableUse use, String column) {
     Set<String> tags = new TreeSet<>();
     Set<SourceColumn> origins = use.viewColumnSources().getOrDefault(column, Set.of());
-    if (origins.isEmpty() || tagsOfTable(use.table()).hasParameterForColumn(column)) {
-      return tags;
-    }
+
     for (SourceColumn origin : origins) {
       TableName source = origin.table();
       tags.addAll(tagsOfTable(source).effectiveTagsOfColumn(origin.column()));
@@ -604,7 +603,24 @@ public final class AccessTracker {
               .tagsInPolicyStore(
                   new ColumnObject(source.database(), source.table(), origin.column())));
     }
-    return tags;
+    return !tags.isEmpty() && replacesTags(use.table(), column, tags) ? Set.of() : tags;
+  }
+
+  /** A view's property replaces inherited tags, unless they deny a user who may have set it. */
+  private boolean replacesTags(TableName name, String column, Set<String> inherited) {
+    AccessControl control = context.accessControl();
+    AccessRequest read =
+        new AccessRequest(
+            AccessAction.SELECT, new ColumnObject(name.database(), name.table(), column));
+    return tagsOfTable(name).hasParameterForColumn(column)
+        && context.catalog().table(name).stream()
+            .flatMap(
+                view ->
+                    Stream.of(view.owner(), view.parameters().getOrDefault("last_modified_by", "")))
+            .flatMap(user -> control.policySubqueryRules().editorIdentity(user).stream())
+            .noneMatch(
+                user ->
+                    control.tagPolicies().denies(new AccessContext(user, "", ""), read, inherited));
   }
 
   private TableTags tagsOfTable(TableName table) {

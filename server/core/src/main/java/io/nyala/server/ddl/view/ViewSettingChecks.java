@@ -4,6 +4,7 @@ import io.nyala.server.ddl.task.ExpressionChecks;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.ErrorKind;
 import io.nyala.spi.error.HiveErrors;
@@ -28,7 +29,8 @@ public final class ViewSettingChecks {
 
   /**
    * Checks SET and UNSET TBLPROPERTIES. A change of a setting changes what the view's text means,
-   * so the user must be allowed to define the view with that meaning.
+   * so the user must be allowed to define the view with that meaning. The same holds for tags,
+   * which replace those of the view's sources.
    *
    * @param keys the keys of all properties that are set or removed
    * @param values the new values by key; a removed property has no entry
@@ -43,10 +45,12 @@ public final class ViewSettingChecks {
         || keys.stream()
             .allMatch(
                 key ->
-                    SessionSetting.find(key)
-                        .filter(
-                            setting -> setting != SessionSetting.MATERIALIZED_VIEW_MAX_STALENESS)
-                        .isEmpty())) {
+                    !(table.isView() && TableTags.isTagParameter(key))
+                        && SessionSetting.find(key)
+                            .filter(
+                                setting ->
+                                    setting != SessionSetting.MATERIALIZED_VIEW_MAX_STALENESS)
+                            .isEmpty())) {
       return;
     }
     if (table.isMaterializedView()) {
