@@ -3,6 +3,7 @@ package io.nyala.spi.security;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The row filter and the column masks of one table for one user at one policy version.
@@ -31,6 +32,9 @@ public record TablePolicy(
 
   /** Stands in {@link #editors} for a mask of the server itself, which suits any column type. */
   public static final String SERVER_EDITOR = "(server)";
+
+  private static final String REFUSAL_START = "FALSE /* refused: ";
+  private static final String REFUSAL_END = " */";
 
   /**
    * The row filter of a user whose restrictions have not followed the rename of a column. Reads are
@@ -67,6 +71,36 @@ public record TablePolicy(
    */
   public String editorName(String column) {
     return editors.getOrDefault(column, "");
+  }
+
+  /**
+   * Returns a copy whose row filter hides all rows, for a table that would bypass policies. All
+   * checks then treat the user as restricted, and a query fails with the reason.
+   *
+   * @param reason a constant text that says what to do
+   */
+  public TablePolicy withRefusal(String reason) {
+    String filter =
+        REFUSAL_START
+            + reason
+            + REFUSAL_END
+            + rowFilter.map(own -> " AND (" + own + ")").orElse("");
+    return new TablePolicy(Optional.of(filter), masks, policyVersion, editors, delegatedParts);
+  }
+
+  /** Returns the reason of {@link #withRefusal}. */
+  public Optional<String> refusal() {
+    return rowFilter
+        .filter(filter -> filter.startsWith(REFUSAL_START))
+        .map(
+            filter ->
+                filter.substring(REFUSAL_START.length()).split(Pattern.quote(REFUSAL_END), 2)[0]);
+  }
+
+  /** Returns whether there is a mask, or a row filter other than that of {@link #withRefusal}. */
+  public boolean hasOwnRules() {
+    return !masks.isEmpty()
+        || !rowFilter.equals(refusal().map(reason -> REFUSAL_START + reason + REFUSAL_END));
   }
 
   /** Like {@link #editorName}, and says whether the editor is a delegated administrator. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.engine.testing.RowLists;
+import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableKind;
@@ -269,6 +270,11 @@ final class SparkTablesTest {
     lab.server.metastore().create(alone);
     lab.run("alter table by_new_client set owner user bob");
     assertThat(lab.rows("select * from by_new_client")).isEqualTo("[[7]]");
+    TestAccessControl policies = new TestAccessControl().allow("ann", "default/by_new_client");
+    LocalServer.Client ann = lab.server.client("ann", policies);
+    assertThat(ann.ask("select * from by_new_client").error()).contains("READ on that URI");
+    policies.allow("bob", AccessAction.READ, "file:" + directory.resolve("own_data"));
+    assertThat(ann.ask("select * from by_new_client").rows()).hasSize(1);
     for (Table table : List.of(created, altered, shared, above)) {
       String name = table.getTableName();
       lab.server.metastore().create(table);

@@ -78,6 +78,17 @@ class KafkaAccessTest {
   }
 
   @Test
+  void aSecondTableOnTheTopicDoesNotBypassAMask() {
+    lab.run(lab.createSql("guarded", "(name string, pay int)", "people"));
+    TestAccessControl policies = tableOfOlga("twin").allow("olga", "default/twin");
+    assertThat(ask("olga", policies, "select sum(pay) from twin")).isEqualTo("[[3]]");
+    policies.mask("olga", "default.guarded", "pay", "0").changed();
+    assertThat(ask("olga", policies, "select sum(pay) from twin"))
+        .contains("ACCESS_DENIED", "shows data of another table")
+        .doesNotContain("guarded");
+  }
+
+  @Test
   void offsetsDoNotCountHiddenRecords() {
     TestAccessControl policies =
         tableOfOlga("counted")

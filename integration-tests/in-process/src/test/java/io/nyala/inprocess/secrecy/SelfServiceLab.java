@@ -73,7 +73,11 @@ final class SelfServiceLab implements AutoCloseable {
   }
 
   StatementOutcome ask(String user, String sql) {
-    return server.unregisteredClient(user, "default", driver).ask(sql);
+    return session(user).ask(sql);
+  }
+
+  LocalServer.Client session(String user) {
+    return server.unregisteredClient(user, "default", driver);
   }
 
   /** Runs statements that must succeed, and returns the rows of the last one. */

@@ -185,6 +185,15 @@ public final class RemoteTableAccess {
         remoteTables, table -> authorizeUse(policies, queryId, table, AccessAction.READ));
   }
 
+  /** Returns the URLs of a remote table's data in policies; none if its definition is invalid. */
+  List<String> dataUrls(TableSnapshot table) {
+    try {
+      return remoteTables.resources(RemoteTable.of(table)).dataUrls();
+    } catch (NyalaException e) {
+      return List.of();
+    }
+  }
+
   private List<AccessRequest> urlAccessRequests(RemoteTable table, List<AccessAction> actions) {
     RemoteResources resources = remoteTables.resources(table);
     List<AccessRequest> requests = new ArrayList<>();

@@ -17,6 +17,7 @@ import io.nyala.planner.parser.DefinitionStatement.CreateDatabase;
 import io.nyala.planner.parser.DefinitionStatement.DropDatabase;
 import io.nyala.planner.parser.DefinitionStatement.DropTable;
 import io.nyala.server.access.RemoteTableAccess;
+import io.nyala.server.ddl.table.DropCheck;
 import io.nyala.server.ddl.table.TagPreservation;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
@@ -32,8 +33,10 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.AccessAction;
+import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.FunctionObject;
+import io.nyala.spi.security.SecurableObject.ServiceObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.session.CancellationToken;
@@ -414,6 +417,13 @@ public final class DatabaseStatements {
   /** Refuses a table that DROP TABLE would refuse because of its kind or its files. */
   private void requireDroppable(
       StatementRegistry registry, StatementContext context, TableSnapshot table) {
+    // A tenant's mask for all users must not stop the removal of that tenant.
+    if (!context
+        .accessControl()
+        .isAllowed(
+            context.access(), new AccessRequest(AccessAction.SERVICEADMIN, new ServiceObject()))) {
+      DropCheck.requireNothingHidden(context, table, table.name().database());
+    }
     ProtectMode.requireDroppable(context, table);
     if (!registry.isHandledByKind(table, DropTable.class)) {
       table.require(TableCapability.HIVE_PARTITIONS, "DROP DATABASE with CASCADE");

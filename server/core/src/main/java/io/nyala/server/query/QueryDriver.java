@@ -22,6 +22,7 @@ import io.nyala.server.access.RecordedAccess;
 import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.access.RenameAwareAccess;
 import io.nyala.server.access.RestrictionReportingAccess;
+import io.nyala.server.access.StoredDataAccess;
 import io.nyala.server.access.TableReportingAccess;
 import io.nyala.server.access.TaggedAccess;
 import io.nyala.server.batch.BatchFileMerger;
@@ -106,6 +107,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
   private final CatalogEditors editors;
   private final AccessControl accessControl;
   private final ProtectedTables protectedTables;
+  private final StoredDataAccess.Lookups storedData;
   private final CatalogStatements catalogStatements;
   private final UserFunctions functions;
   private final QueryRunner runner;
@@ -150,6 +152,9 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     this.editors = editors;
     this.accessControl = new OwnRowsAccess(accessControl, catalog.metastore().systemTables());
     this.protectedTables = new ProtectedTables(accessControl);
+    this.storedData =
+        new StoredDataAccess.Lookups(
+            accessControl, catalog.metastore(), remoteAccess, fileServices);
     this.catalogStatements = catalogStatements;
     this.functions = functions;
     this.runner = runner;
@@ -454,14 +459,17 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
             session,
             new AccessContext(session.identity(), queryId, session.sessionId(), auditedText(text)),
             new TableReportingAccess(
-                new ExemptTablesAccess(
-                    new RestrictionReportingAccess(
-                        new RenameAwareAccess(accessControl, snapshot),
-                        meter,
-                        (table, columns) ->
-                            protectedTables.contains(table, columns)
-                                || TaggedAccess.hasTags(snapshot.table(table.tableName()))),
-                    session.temporaryTables()::belongsToSession),
+                new StoredDataAccess(
+                    new ExemptTablesAccess(
+                        new RestrictionReportingAccess(
+                            new RenameAwareAccess(accessControl, snapshot),
+                            meter,
+                            (table, columns) ->
+                                protectedTables.contains(table, columns)
+                                    || TaggedAccess.hasTags(snapshot.table(table.tableName()))),
+                        session.temporaryTables()::belongsToSession),
+                    snapshot,
+                    storedData),
                 (action, table) -> {
                   if (CHANGE_ACTIONS.contains(action)) {
                     onChange.accept(action, table);

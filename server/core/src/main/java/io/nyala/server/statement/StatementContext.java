@@ -29,6 +29,7 @@ import io.nyala.spi.workload.PoolShare;
 import io.nyala.storage.hdfs.Locations;
 import io.nyala.storage.metastore.TablesByLocation;
 import io.nyala.storage.partition.DataFile;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -101,16 +102,31 @@ public record StatementContext(
       return this;
     }
 
+    /** Returns the tables whose Avro schema is at or inside a location that was just looked up. */
+    default List<TableName> withSchemaIn(String location) {
+      return List.of();
+    }
+
     static TableFinder of(TablesByLocation tables) {
+      return of(tables, tables::tablesOverlapping);
+    }
+
+    private static TableFinder of(
+        TablesByLocation tables, Function<String, List<TableName>> lookup) {
       return new TableFinder() {
         @Override
         public List<TableName> apply(String location) {
-          return tables.tablesOverlapping(location);
+          return lookup.apply(location);
+        }
+
+        @Override
+        public List<TableName> withSchemaIn(String location) {
+          return tables.sharedData().tablesWithSchemaIn(location);
         }
 
         @Override
         public TableFinder batch() {
-          return tables.batchLookup()::apply;
+          return of(tables, tables.batchLookup());
         }
       };
     }
@@ -358,12 +374,17 @@ public record StatementContext(
    * privilege on the location alone does not give access to these tables.
    *
    * <p>To read the files, the user must be able to read all columns of each table without a row
-   * filter or mask. To write files, the user must also be allowed to change the table.
+   * filter or mask. To write files, the user must also be allowed to change the table. A write also
+   * affects the tables whose Avro schema is in the location.
    *
    * @throws NyalaException ACCESS_DENIED, with a message that names only the location
    */
   public void requireOnOverlappingTables(AccessAction action, String location) {
-    for (TableName name : overlappingTables.apply(location)) {
+    List<TableName> names = new ArrayList<>(overlappingTables.apply(location));
+    if (action == AccessAction.WRITE) {
+      names.addAll(overlappingTables.withSchemaIn(location));
+    }
+    for (TableName name : names) {
       try {
         Optional<TableSnapshot> table = snapshot.table(name);
         if (table.isPresent()) {
@@ -540,7 +561,8 @@ public record StatementContext(
     return policy(table).masks().keySet().stream().filter(name -> maySelect(table, name)).toList();
   }
 
-  private TablePolicy policy(TableSnapshot table) {
+  /** Returns the row filter and the masks that the user has on a table. */
+  public TablePolicy policy(TableSnapshot table) {
     List<String> columns = table.allColumns().stream().map(Column::name).toList();
     return accessControl.tablePolicy(
         access, table.name().database(), table.name().table(), columns);

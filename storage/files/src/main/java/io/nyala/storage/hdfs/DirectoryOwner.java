@@ -22,6 +22,8 @@ public record DirectoryOwner(
     SCHEMA_FILE,
     /** A further directory that a property of a table names. */
     DATA_PATH,
+    /** The topic or remote table that a table shows, under a made-up path. */
+    REMOTE_DATA,
     DATABASE,
     /** One of the paths that a tenant has declared. */
     TENANT

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.slf4j.Logger;
@@ -51,6 +52,17 @@ final class AvroTableColumns {
   static boolean mayChangeWithoutEvent(Table table) {
     return isAvro(table)
         && AvroTableSchema.hasSchemaUrlButNoLiteral(parameters(table), serdeProperties(table));
+  }
+
+  /** See {@link CachedTable#storedAvroTypes}. Call it before {@link #replaceColumns}. */
+  static Map<String, String> storedTypes(Table table) {
+    if (!mayChangeWithoutEvent(table) || !table.getSd().isSetCols()) {
+      return Map.of();
+    }
+    return table.getSd().getCols().stream()
+        .filter(field -> field.isSetType() && !PLACEHOLDER_TYPE.equals(field.getType()))
+        .collect(
+            Collectors.toMap(FieldSchema::getName, FieldSchema::getType, (first, second) -> first));
   }
 
   private static boolean isAvro(Table table) {

@@ -10,6 +10,7 @@ import io.nyala.storage.cache.HeapSizes;
 import io.nyala.storage.metastore.client.RemoteDatabases;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.ProcessorCapabilities;
+import io.nyala.storage.metastore.model.SparkDefinitions;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -39,6 +40,7 @@ public final class CachedTable {
   private final MetastoreCatalog catalog;
   private final Table metastoreTable;
   private final TableSnapshot snapshot;
+  private final Map<String, String> storedAvroTypes;
   private final long loadedNanos;
   private volatile boolean mayChangeWithoutEvent;
   private final long tableBytes;
@@ -82,7 +84,13 @@ public final class CachedTable {
 
   private record LoadedStatistics(TableStatistics values, long loadedNanos) {}
 
-  CachedTable(MetastoreCatalog catalog, Table table, TableSnapshot snapshot, long loadedNanos) {
+  CachedTable(
+      MetastoreCatalog catalog,
+      Table table,
+      TableSnapshot snapshot,
+      Map<String, String> storedAvroTypes,
+      long loadedNanos) {
+    this.storedAvroTypes = storedAvroTypes;
     this.catalog = catalog;
     this.metastoreTable = table;
     this.snapshot = snapshot;
@@ -153,6 +161,18 @@ public final class CachedTable {
    */
   public void requireWritable() {
     ProcessorCapabilities.requireWritable(metastoreTable);
+  }
+
+  /**
+   * Returns the types that the metastore has for the columns of a table with an Avro schema file.
+   */
+  public Map<String, String> storedAvroTypes() {
+    return storedAvroTypes;
+  }
+
+  /** See {@link SparkDefinitions#doubtfulPath}. */
+  public boolean followsDoubtfulPath() {
+    return SparkDefinitions.doubtfulPath(metastoreTable).isPresent();
   }
 
   public TableDescription description() {

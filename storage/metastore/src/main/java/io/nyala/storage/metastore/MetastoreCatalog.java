@@ -231,7 +231,7 @@ public final class MetastoreCatalog implements AutoCloseable {
   private void onEventsMissed() {
     constraints.index().invalidate();
     invalidateAll();
-    locationIndex.loadInBackground();
+    locationIndex.loadInBackground(/* hasEvents= */ true);
   }
 
   private void updateIndexes(NotificationEvent event) {
@@ -396,7 +396,8 @@ public final class MetastoreCatalog implements AutoCloseable {
     if (defined.isPresent()) {
       return defined.map(
           table ->
-              new CachedTable(this, MetastoreObjects.forDisplay(table), table, System.nanoTime()));
+              new CachedTable(
+                  this, MetastoreObjects.forDisplay(table), table, Map.of(), System.nanoTime()));
     }
     if (CatalogOverlay.isActive()) {
       // The entries of a rehearsal load their parts through its overlay, so they are never shared.
@@ -492,6 +493,7 @@ public final class MetastoreCatalog implements AutoCloseable {
 
   private CachedTable toCacheEntry(
       TableName name, Table table, @Nullable CachedTable cached, long loadStartNanos) {
+    Map<String, String> storedTypes = AvroTableColumns.storedTypes(table);
     avroColumns.replaceColumns(name, table);
     boolean hasSharedPath =
         SparkDefinitions.doubtfulPath(table)
@@ -513,7 +515,7 @@ public final class MetastoreCatalog implements AutoCloseable {
         schema.isPresent()
             ? stored.withSchema(schema.get(), id)
             : classifier.classify(MetastoreObjects.table(table, id));
-    CachedTable entry = new CachedTable(this, table, snapshot, loadStartNanos);
+    CachedTable entry = new CachedTable(this, table, snapshot, storedTypes, loadStartNanos);
     if (hasSharedPath) {
       entry.expireByAge();
     }

@@ -67,6 +67,11 @@ public final class TablesByLocation {
     this.index = index;
   }
 
+  /** Returns the lookups for queries. */
+  public SharedData sharedData() {
+    return new SharedData(catalog, index, directoryAliases);
+  }
+
   /**
    * Returns the tables that have their own directory, or that of a partition, at, above or inside
    * the given one.

@@ -10,6 +10,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.commit.TableMarks;
 import io.nyala.storage.metastore.model.HiveProperty;
+import io.nyala.storage.metastore.model.SharingMark;
 import io.nyala.storage.partition.BucketFileNames;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,6 +29,7 @@ public final class TablePropertyChecks {
           "storage_handler",
           "table_type",
           TableMarks.CLAIM_PARAMETER,
+          SharingMark.PARAMETER,
           BucketFileNames.BUCKETS_ALTERED_PARAMETER,
           Materialization.VIEW_AUTHOR_PARAMETER,
           Materialization.BUILD_PARAMETER);

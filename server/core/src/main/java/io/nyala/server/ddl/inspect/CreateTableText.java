@@ -19,6 +19,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.storage.commit.log.FormatChange;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.model.NewTable;
+import io.nyala.storage.metastore.model.SharingMark;
 import io.nyala.storage.metastore.statistics.StatisticsParameters;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,7 @@ public final class CreateTableText {
   private static final Set<String> HIDDEN_PARAMETERS =
       Set.of(
           "EXTERNAL",
+          SharingMark.PARAMETER,
           "comment",
           RemoteTableKind.HANDLER_PARAMETER,
           FormatChange.STAMP_PARAMETER,

@@ -8,6 +8,7 @@ import io.nyala.planner.parser.AlterStatement.RenamePartition;
 import io.nyala.planner.parser.AlterStatement.SetLocation;
 import io.nyala.planner.parser.Statement.PartitionKey;
 import io.nyala.server.ddl.table.PolicyPreservation;
+import io.nyala.server.ddl.table.SharingMarks;
 import io.nyala.server.ddl.table.TagPreservation;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.TableChangeCompiler;
@@ -36,6 +37,7 @@ import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.DdlRollback;
 import io.nyala.storage.metastore.edit.TableEditor;
+import io.nyala.storage.metastore.model.SharingMark;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
 import io.nyala.storage.snapshot.Catalog;
@@ -43,6 +45,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.hadoop.fs.Path;
@@ -72,7 +75,9 @@ public record PartitionMoves(
     }
     String location = context.authorizeLocation(declaredLocation);
     context.requireOnAllColumns(AccessAction.SELECT, table);
-    Map<String, Set<String>> missingTags = TagPreservation.missingTags(context, location, table);
+    StatementContext paths = context.forManyLocations();
+    Map<String, Set<String>> missingTags = TagPreservation.missingTags(paths, location, table);
+    Optional<SharingMark> mark = SharingMarks.forLocations(paths, table.name(), List.of(location));
     String partition = PartitionSpecs.changedPartition(context, table, keys, "set location");
     return changeCompiler.compileLockedDefinitionChange(
         context,
@@ -87,6 +92,7 @@ public record PartitionMoves(
                     () -> {
                       directoryMoves.requireSettled(table.name());
                       tableEditor.addColumnTags(table.name(), context.user(), missingTags);
+                      mark.ifPresent(found -> tableEditor.setSharingMark(table.name(), found));
                       if (keys.isEmpty()) {
                         tableEditor.setLocation(table.name(), context.user(), location);
                       } else {

@@ -13,6 +13,8 @@ import io.nyala.planner.parser.DefinitionStatement.AddPartitions;
 import io.nyala.planner.parser.DefinitionStatement.DropPartitions;
 import io.nyala.planner.parser.DefinitionStatement.PartitionDefinition;
 import io.nyala.planner.parser.DefinitionStatement.RepairTable;
+import io.nyala.server.ddl.table.DropCheck;
+import io.nyala.server.ddl.table.SharingMarks;
 import io.nyala.server.ddl.table.TagPreservation;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.PartitionedViews;
@@ -38,6 +40,7 @@ import io.nyala.storage.commit.log.WantedPartitions;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.TableEditor;
+import io.nyala.storage.metastore.model.SharingMark;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.service.CatalogEditors;
 import io.nyala.storage.snapshot.Catalog;
@@ -120,6 +123,7 @@ public final class PartitionStatements {
             (context, target, drop) -> {
               context.require(DROP, target.name());
               context.requireNoRowFilterOrMask(ALTER, target);
+              DropCheck.requireNothingHidden(context, target);
               PartitionedViews.checkPartitionChange(context, target, drop.isAlterView());
               ForeignObjects.requireStoredPartitions(target, "drop partitions of");
               ProtectMode.requirePartitionsDroppable(
@@ -170,6 +174,8 @@ public final class PartitionStatements {
         added.stream().map(one -> PartitionNames.buildName(keys, one.values())).toList();
     Supplier<List<CatalogEditor.NewPartition>> missing =
         () -> statement.ifNotExists() ? changeCompiler.withoutExisting(table, added, names) : added;
+    List<String> locations = added.stream().flatMap(each -> each.location().stream()).toList();
+    Optional<SharingMark> mark = SharingMarks.forLocations(pathChecks, table.name(), locations);
     return changeCompiler
         .withSharedLock(
             context,
@@ -182,6 +188,7 @@ public final class PartitionStatements {
                   () -> {
                     missingTagsPerLocation.forEach(
                         each -> tableEditor.addColumnTags(table.name(), context.user(), each));
+                    mark.ifPresent(found -> tableEditor.setSharingMark(table.name(), found));
                     changeCompiler
                         .storageLimits()
                         .addDirectories(

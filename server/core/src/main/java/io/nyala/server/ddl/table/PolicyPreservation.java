@@ -87,6 +87,11 @@ public final class PolicyPreservation {
     }
   }
 
+  /** Returns whether a policy hides data of the table from any user. */
+  boolean hidesData() {
+    return rulesByColumn.values().stream().flatMap(List::stream).anyMatch(Rule::hidesData);
+  }
+
   private static TableProtection protectionOf(StatementContext context, TableName name) {
     return TemporaryMetastore.isTemporary(name)
         ? TableProtection.NONE

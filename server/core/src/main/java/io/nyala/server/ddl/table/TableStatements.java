@@ -595,7 +595,8 @@ public final class TableStatements {
    * Checks the directory of a new table. If the directory contains files of other tables, adds the
    * tags (security classifications) of those tables to the new table.
    */
-  public NewTable checkLocationAndInheritTags(StatementContext context, NewTable table) {
+  public NewTable checkLocationAndInheritTags(StatementContext context, NewTable declared) {
+    NewTable table = SharingMarks.withoutMark(declared);
     SparkTableDeclarations.requireNotDelta(table);
     if (TransactionalType.of(table.parameters()) != TransactionalType.NONE) {
       requireEmptyDirectory(context, table);
@@ -613,11 +614,13 @@ public final class TableStatements {
     if (table.location().isEmpty() && !table.external()) {
       DefaultDirectoryCheck.requireNoOtherRowsAt(context, table.name(), location.get());
     }
-    TableTags storedTags = new TableTags(table.parameters());
+    StatementContext paths = context.forManyLocations();
+    TableTags storedTags =
+        new TableTags(SharingMarks.markedParameters(paths, table, location.get()));
     return table.withParameters(
         storedTags.parametersWithAddedTags(
             TagPreservation.missingTags(
-                context, List.of(location.get()), table.name(), allColumns, storedTags)));
+                paths, List.of(location.get()), table.name(), allColumns, storedTags)));
   }
 
   /**
@@ -730,7 +733,9 @@ public final class TableStatements {
       throw DdlErrors.failed(
           "Cannot drop a materialized view with DROP TABLE" + ". Use DROP MATERIALIZED VIEW");
     }
+    DropCheck.requireNothingHidden(context, table.get());
     ProtectMode.requireDroppable(context, table.get());
+    DropCheck.warnOfUnprotectedFiles(scope, table.get());
     return registry.compileByKind(
         scope,
         table.get(),

@@ -20,7 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.avro.AvroRuntimeException;
+import org.apache.avro.JsonProperties;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
@@ -155,6 +157,56 @@ public final class AvroTableSchema {
     }
     aliases.values().removeIf(List::isEmpty);
     return aliases;
+  }
+
+  /**
+   * Returns the columns in which a schema can show other values than the files have under the
+   * column's name, because of an alias or a default other than null. Enums and nested records are
+   * resolved by their name or type, so one of them affects every column that could contain it.
+   */
+  public static Set<String> columnsWithSubstitutes(String literal) {
+    Schema record = parse(literal);
+    List<Schema> types =
+        record.getFields().stream().flatMap(field -> withParts(field.schema())).toList();
+    boolean affectsEnums =
+        types.stream()
+            .anyMatch(type -> type.getType() == Schema.Type.ENUM && type.getEnumDefault() != null);
+    boolean affectsRecords =
+        types.stream()
+            .anyMatch(
+                type ->
+                    type.getType() == Schema.Type.RECORD
+                        && type.getFields().stream().anyMatch(AvroTableSchema::hasSubstitute));
+    List<Column> columns = columns(literal);
+    Set<String> names = new HashSet<>();
+    for (Schema.Field field : record.getFields()) {
+      Column column = columns.get(field.pos());
+      boolean isNested = column.type().isNested();
+      if (hasSubstitute(field)
+          || (affectsRecords && isNested)
+          || (affectsEnums && (isNested || column.type().equals(DataType.STRING)))) {
+        names.add(column.name());
+      }
+    }
+    return names;
+  }
+
+  private static boolean hasSubstitute(Schema.Field field) {
+    return !field.aliases().isEmpty()
+        || (field.hasDefaultValue() && !JsonProperties.NULL_VALUE.equals(field.defaultVal()));
+  }
+
+  /** Returns a type that is not recursive, and all types in it. */
+  private static Stream<Schema> withParts(Schema type) {
+    Stream<Schema> parts =
+        switch (type.getType()) {
+          case ARRAY -> Stream.of(type.getElementType());
+          case MAP -> Stream.of(type.getValueType());
+          case UNION -> type.getTypes().stream();
+          case RECORD -> type.getFields().stream().map(Schema.Field::schema);
+          default -> Stream.empty();
+        };
+    return Stream.concat(Stream.of(type), parts.flatMap(AvroTableSchema::withParts));
   }
 
   private static void collectAliases(Schema schema, Set<String> seenRecords, Set<String> aliases) {

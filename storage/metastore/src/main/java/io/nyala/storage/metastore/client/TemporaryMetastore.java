@@ -105,6 +105,12 @@ public final class TemporaryMetastore implements CatalogSource {
     return name.database().startsWith(INTERNAL_DATABASE_PREFIX);
   }
 
+  /** Returns whether a location is in the directory that was created for a temporary table. */
+  public static boolean isInOwnDirectory(TableName name, String location) {
+    return isTemporary(name)
+        && location.contains(name.database().substring(INTERNAL_DATABASE_PREFIX.length()));
+  }
+
   @Override
   public <T> T call(TableName table, String description, MetastoreCall<T> call) {
     try {

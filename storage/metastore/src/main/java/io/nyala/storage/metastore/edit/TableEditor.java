@@ -23,6 +23,7 @@ import io.nyala.storage.metastore.client.CatalogChangeTracer;
 import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.model.MetastoreObjects;
+import io.nyala.storage.metastore.model.SharingMark;
 import io.nyala.storage.metastore.model.SparkDefinitions;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
 import io.nyala.storage.partition.BucketFileNames;
@@ -175,20 +176,29 @@ public final class TableEditor {
     if (tags.isEmpty()) {
       return;
     }
-    // The tags are stored before the statement makes its main change. Storing them is
-    // idempotent, so a coordinator that runs the statement again after a failure may repeat it.
+    prepare(
+        name,
+        user,
+        table ->
+            table.setParameters(
+                new TableTags(withChanges(table.getParameters(), Map.of()))
+                    .parametersWithAddedTags(tags)));
+  }
+
+  /** Marks a table that is about to get the files of other tables. */
+  public void setSharingMark(TableName name, SharingMark mark) {
+    prepare(
+        name, mark.user(), table -> table.putToParameters(SharingMark.PARAMETER, mark.encode()));
+  }
+
+  /**
+   * Makes an idempotent change before a statement's main change. A coordinator that runs the
+   * statement again after a failure may repeat it.
+   */
+  void prepare(TableName name, String user, Consumer<Table> change) {
     catalog.runWithTableUpdateLock(
         name,
-        () ->
-            loadAndAlter(
-                name,
-                user,
-                false,
-                table ->
-                    table.setParameters(
-                        new TableTags(withChanges(table.getParameters(), Map.of()))
-                            .parametersWithAddedTags(tags)),
-                (before, after) -> ChangeStep.REPEATABLE));
+        () -> loadAndAlter(name, user, false, change, (before, after) -> ChangeStep.REPEATABLE));
   }
 
   /**
@@ -234,6 +244,10 @@ public final class TableEditor {
         user,
         table -> {
           table.setOwner(owner);
+          int rank = SharingMark.of(withChanges(table.getParameters(), Map.of())).rank();
+          if (rank > 0) {
+            table.putToParameters(SharingMark.PARAMETER, new SharingMark(rank, user).encode());
+          }
           table.setOwnerType(org.apache.hadoop.hive.metastore.api.PrincipalType.valueOf(ownerType));
         });
   }

@@ -57,6 +57,8 @@ public final class LocationIndex implements AutoCloseable {
   /** The pause between loads in the background is at least this many times as long as a load. */
   private static final int PAUSE_PER_LOAD = 10;
 
+  private static final long QUERY_REFRESH_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   private static final TableName TENANTS = new TableName("", "");
 
   private final OwnerSource source;
@@ -77,6 +79,7 @@ public final class LocationIndex implements AutoCloseable {
   private long loadDurationNanos;
   private long listingStartNanos = System.nanoTime();
   private long changeListingStartNanos = listingStartNanos;
+  private long queryRefreshNanos = listingStartNanos - QUERY_REFRESH_NANOS;
   private boolean isSmall;
   private boolean hadEvents = true;
 
@@ -132,6 +135,46 @@ public final class LocationIndex implements AutoCloseable {
    */
   public boolean refreshCheaply() {
     return update(this::listChanges);
+  }
+
+  /**
+   * Refreshes the index for a query: once a minute, and after this process has created a table.
+   * After its first load, a large catalog is refreshed only by events, other statements and the
+   * loads in the background.
+   *
+   * @param needsDetails whether to wait for the first load, and for all changes by this process
+   */
+  public void refreshForQuery(boolean needsDetails) {
+    long startNanos = System.nanoTime();
+    boolean hasDetails;
+    synchronized (this) {
+      hasDetails = lastSuccessfulLoad > 0;
+      if (hasDetails && !isSmall) {
+        return;
+      }
+      boolean isDue =
+          startNanos - queryRefreshNanos >= QUERY_REFRESH_NANOS
+              || ownChanges.entrySet().stream()
+                  .anyMatch(
+                      change ->
+                          needsDetails
+                              || (change.getValue() - queryRefreshNanos >= 0
+                                  && owners.definitionOf(change.getKey()).isEmpty()));
+      if (!isDue && (hasDetails || !needsDetails)) {
+        return;
+      }
+    }
+    try {
+      if (hasDetails || needsDetails) {
+        refresh();
+      } else {
+        refreshTableDirectories();
+      }
+    } finally {
+      synchronized (this) {
+        queryRefreshNanos = startNanos;
+      }
+    }
   }
 
   /** Returns whether refreshes can miss changes, as they do in a large catalog without the log. */
@@ -262,8 +305,8 @@ public final class LocationIndex implements AutoCloseable {
   }
 
   /** Starts the load for which the next refresh would have to wait. */
-  public void loadInBackground() {
-    var unused = requiredLoad(/* hasEvents= */ true);
+  public void loadInBackground(boolean hasEvents) {
+    var unused = requiredLoad(hasEvents);
   }
 
   private synchronized void apply(TableName name, Consumer<OwnerMap> change) {

@@ -233,7 +233,7 @@ public final class LocationLoader implements OwnerSource {
       for (Table table : call(c -> c.get_table_objects_by_name_req(request).getTables())) {
         String name = table.getTableName();
         if (table.isSetSd()
-            && !OwnedPaths.isAvro(table)
+            && !OwnedPaths.needsProperties(table)
             && !iceberg.contains(name)
             && !SparkProperties.isPlaceholderLocation(String.valueOf(table.getSd().getLocation()))
             && call(c -> c.get_partition_names(database, name, (short) 1)).isEmpty()

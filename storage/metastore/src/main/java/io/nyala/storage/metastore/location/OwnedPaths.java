@@ -1,5 +1,6 @@
 package io.nyala.storage.metastore.location;
 
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.storage.avro.schema.AvroTableSchema;
@@ -8,6 +9,7 @@ import io.nyala.storage.hdfs.DirectoryOwner.Kind;
 import io.nyala.storage.metastore.model.SparkDefinitions;
 import io.nyala.storage.partition.PartitionNames;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,10 +60,25 @@ final class OwnedPaths {
             ? ICEBERG_PATH_KEYS.stream().map(parameters::get)
             : Stream.empty();
     owners.addAll(of(Kind.DATA_PATH, name, dataPaths.filter(path -> !directory.equals(path))));
+    RemoteTableKind.ofParameters(parameters)
+        .ifPresent(
+            kind -> {
+              Map<String, String> properties = new HashMap<>(serde);
+              properties.putAll(parameters);
+              owners.addAll(
+                  of(Kind.REMOTE_DATA, name, Stream.of(RemotePaths.of(kind, properties))));
+            });
     return owners;
   }
 
-  static boolean isAvro(Table table) {
+  /** Returns whether a table's SerDe shows that its properties can name a schema or remote data. */
+  static boolean needsProperties(Table table) {
+    return table.getSd().isSetSerdeInfo()
+        && String.valueOf(table.getSd().getSerdeInfo().getSerializationLib())
+            .matches(".*(Avro|Kafka|Jdbc)SerDe");
+  }
+
+  private static boolean isAvro(Table table) {
     return table.getSd().isSetSerdeInfo()
         && String.valueOf(table.getSd().getSerdeInfo().getSerializationLib()).endsWith("AvroSerDe");
   }
@@ -92,7 +109,7 @@ final class OwnedPaths {
     }
   }
 
-  private static boolean isPath(@Nullable String location) {
+  static boolean isPath(@Nullable String location) {
     try {
       return location != null
           && !location.isEmpty()

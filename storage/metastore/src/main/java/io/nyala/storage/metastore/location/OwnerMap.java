@@ -157,7 +157,8 @@ public final class OwnerMap {
         .getOrDefault(name.table(), List.of());
   }
 
-  List<DirectoryOwner> partitionsOf(TableName name) {
+  /** Returns the partitions of a table that do not lie where their names say. */
+  public List<DirectoryOwner> partitionsOf(TableName name) {
     return List.copyOf(partitions.getOrDefault(name, Map.of()).values());
   }
 

@@ -35,6 +35,11 @@ public record TableLocation(String fileSystem, String bucket, String path) {
     };
   }
 
+  /** Returns whether a stored location is an absolute path. */
+  public static boolean isPath(String location) {
+    return OwnedPaths.isPath(location);
+  }
+
   public boolean overlaps(TableLocation other) {
     return bucket.equals(other.bucket) && (isAtOrBelow(other.path) || other.isAtOrBelow(path));
   }

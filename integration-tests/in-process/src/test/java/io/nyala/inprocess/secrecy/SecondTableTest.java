@@ -1,0 +1,222 @@
+package io.nyala.inprocess.secrecy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Neither another table on the same files, nor a drop, nor a schema file bypasses a policy. */
+final class SecondTableTest {
+  private static final String SHARED = "shows data of another table";
+  private static final String NO_DROP = "does not have [DROP] privilege";
+  private static final String COLUMNS = " (id int, s string) ";
+
+  @TempDir private static Path directory;
+  private static SelfServiceLab lab;
+
+  @BeforeAll
+  static void start() throws Exception {
+    lab = new SelfServiceLab(directory);
+    lab.run("admin", "grant all on database sales to user wes");
+    lab.save(
+        "admin",
+        ("{'service':'nyala_hive','name':'path','resources':{'url':{'values':['file:"
+                + directory
+                + "/p/*']}},'policyItems':[{'users':['wes','hal'],'accesses':[{'type':'all','isAllowed':true}]}]}")
+            .replace('\'', '"'));
+  }
+
+  @AfterAll
+  static void stop() {
+    lab.close();
+  }
+
+  private static String at(String path) {
+    return " location 'file:" + directory.resolve("p/" + path) + "'";
+  }
+
+  private static String create(String table, String path) {
+    return "create external table " + table + COLUMNS + at(path);
+  }
+
+  private static void fill(String table, String path) {
+    lab.run("admin", create(table, path), "insert into " + table + " values (1, 'xyzzy')");
+  }
+
+  private static void mask(String table) {
+    lab.run(
+        "admin", "create mask on table " + table + " (s) to user wes, user sam using mask_null");
+  }
+
+  private static void assertRefused(String user, String sql, String reason) {
+    assertThat(lab.ask(user, sql).error())
+        .as(sql)
+        .startsWith("ACCESS_DENIED")
+        .contains(reason)
+        .doesNotContain("secret");
+  }
+
+  @Test
+  void aLaterMaskEndsEarlierTables() {
+    fill("sales.secret1", "a");
+    lab.run(
+        "wes",
+        create("sales.early", "a"),
+        "create view sales.v as select s from sales.early",
+        "alter table sales.early set owner user admin");
+    LocalServer.Client session = lab.session("wes");
+    assertThat(session.ask("create temporary external table t" + COLUMNS + at("a")).error())
+        .isEmpty();
+    assertThat(session.ask("select s from t").text()).contains("xyzzy");
+    assertThat(lab.run("sam", "select s from sales.early")).contains("xyzzy");
+    mask("sales.secret1");
+    assertThat(session.ask("select s from t").error()).contains(SHARED);
+    assertRefused("wes", "select s from sales.early", SHARED);
+    assertRefused("sam", "select s from sales.early", SHARED);
+    assertRefused("sam", "select s from sales.v", "");
+    assertRefused("wes", "alter table sales.early set owner user etl", "ALTER");
+    assertThat(lab.run("wes", "select s from sales.secret1")).doesNotContain("xyzzy");
+    lab.run("wes", "describe sales.early", "drop table sales.early");
+  }
+
+  @Test
+  void aRevocationEndsTablesOnTheFiles() {
+    fill("sales.secret2", "b");
+    lab.run(
+        "admin",
+        "grant select, update on table sales.secret2 to user hal",
+        "grant select on database hr to user hana",
+        create("hr.moved", "b1"),
+        "create external table hr.parts" + COLUMNS + "partitioned by (p int)");
+    lab.run(
+        "hal",
+        create("hr.twin", "b") + " tblproperties ('nyala.files.shared.by' = '9:admin')",
+        "alter table hr.moved set" + at("b"),
+        "alter table hr.parts add partition (p = 1)" + at("b"));
+    assertThat(
+            lab.ask("hal", "alter table hr.twin unset tblproperties ('nyala.files.shared.by')")
+                .error())
+        .contains("cannot be changed");
+    List<String> queries =
+        Stream.of("twin", "moved", "parts").map("select s from hr."::concat).toList();
+    queries.forEach(query -> assertThat(lab.run("hana", query)).contains("xyzzy"));
+    lab.run("admin", "revoke select on table sales.secret2 from user hal");
+    queries.forEach(query -> assertRefused("hana", query, SHARED));
+    assertThat(lab.run("sam", "select s from sales.secret2")).contains("xyzzy");
+    lab.run("admin", "alter table hr.twin set owner user admin");
+    assertThat(lab.run("hana", queries.get(0))).contains("xyzzy");
+  }
+
+  @Test
+  void aTableCannotWaitForTheFilesOfALaterOne() {
+    lab.run(
+        "wes", create("sales.same", "c"), create("sales.above", "d"), "select s from sales.above");
+    fill("vault.secret3", "d/inner");
+    assertRefused("wes", "select s from sales.above", SHARED);
+    fill("vault.secret4", "c");
+    mask("vault.secret4");
+    assertRefused("wes", "select s from sales.same", SHARED);
+    assertRefused("sam", "select s from sales.same", SHARED);
+  }
+
+  @Test
+  void tablesThatShareFilesOnPurposeKeepWorking() {
+    fill("sales.secret5", "e");
+    lab.run("wes", create("sales.alike", "e"));
+    lab.run("admin", "create external table sales.narrow (id int)" + at("e"));
+    mask("sales.secret5");
+    mask("sales.alike");
+    assertThat(lab.run("sam", "select id from sales.narrow")).contains("1");
+    assertThat(lab.run("sam", "select * from sales.alike")).contains("1").doesNotContain("xyzzy");
+    assertRefused("wes", "alter table sales.narrow add columns (s string)", "ALTER");
+  }
+
+  @Test
+  void aRestrictedUserCannotFreeFiles() {
+    lab.run(
+        "admin",
+        "create database gone",
+        "grant all on database gone to user wes",
+        "create external table gone.secret" + COLUMNS + "partitioned by (p int)",
+        "alter table gone.secret add partition (p = 1)" + at("f"),
+        "create table sales.managed" + COLUMNS,
+        "create row filter on table sales.managed to user wes using (id = 2)",
+        "create external table vault.blind" + COLUMNS + "partitioned by (p int)",
+        "alter table vault.blind add partition (p = 1)" + at("g"),
+        "grant drop, alter on table vault.blind to user wes, user cleaner");
+    mask("gone.secret");
+    assertThat(lab.ask("wes", "drop table gone.secret").error()).contains(NO_DROP);
+    for (String sql :
+        List.of(
+            "drop database gone cascade",
+            "drop table sales.managed purge",
+            "drop table vault.blind",
+            "alter table vault.blind drop partition (p = 1)")) {
+      assertRefused("wes", sql, NO_DROP);
+    }
+    assertRefused("wes", "create temporary external table t" + COLUMNS + at("f"), "WRITE");
+    assertThat(lab.ask("wes", create("sales.dug", ".Trash/Current/f")).error()).contains("alias");
+    lab.run("cleaner", "drop table vault.blind");
+    assertThat(lab.ask("admin", "drop table gone.secret").toString())
+        .contains("only policies on their URI");
+  }
+
+  @Test
+  void aRenameDoesNotHandThePlatformsMaskToATenant() {
+    String mask = "create mask on table sales.%s (s) to user sam using mask_null";
+    lab.run("admin", "create table sales.cards" + COLUMNS, mask.formatted("cards"));
+    lab.run(
+        "etl",
+        "create table sales.later" + COLUMNS,
+        mask.formatted("later"),
+        "drop table sales.later");
+    assertRefused("etl", "alter table sales.cards rename to sales.later", "would stop protecting");
+  }
+
+  @Test
+  void aSchemaFileDoesNotSteerRules() throws Exception {
+    Path file = Files.createDirectories(directory.resolve("p/schemas")).resolve("s.avsc");
+    String regions = "{'type':'enum','name':'e','symbols':[%s}";
+    String original = regions.formatted("'EU','US']");
+    writeSchema(file, original, "'string'");
+    lab.run(
+        "admin",
+        "create external table sales.avro stored as avro tblproperties ('avro.schema.url' = 'file:"
+            + file
+            + "')",
+        "insert into sales.avro values ('EU', 'open'), ('US', 'xyzzy')",
+        "create row filter on table sales.avro to user wes using (region = 'EU')",
+        "create mask on table sales.avro (s) to user sam using mask_show_last_4");
+    String query = "select s from sales.avro";
+    LocalServer.Client session = lab.session("wes");
+    assertThat(session.ask(query).text()).contains("open").doesNotContain("xyzzy");
+    assertRefused("wes", create("sales.schemas", "schemas"), "WRITE");
+    for (String region :
+        List.of(
+            regions.formatted("'EU'],'default':'EU'"),
+            "'string','default':'EU'",
+            "'string','aliases':['former']")) {
+      writeSchema(file, region, "'string'");
+      assertThat(session.ask(query).error()).as(region).contains("Avro schema file");
+      lab.run("sam", query);
+    }
+    writeSchema(file, original, "{'type':'string','logicalType':'varchar','maxLength':4}");
+    lab.run("admin", "refresh sales.avro");
+    assertRefused("sam", query, "Avro schema file");
+    assertThat(lab.run("wes", query)).contains("open").doesNotContain("xyzz");
+  }
+
+  private static void writeSchema(Path file, String region, String text) throws Exception {
+    Files.writeString(
+        file,
+        "{'type':'record','name':'r','fields':[{'name':'region','type':%s},{'name':'s','type':%s}]}"
+            .formatted(region, text)
+            .replace('\'', '"'));
+  }
+}

@@ -1,0 +1,54 @@
+package io.nyala.server.ddl.table;
+
+import io.nyala.server.statement.StatementContext;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.storage.metastore.client.TemporaryMetastore;
+import io.nyala.storage.metastore.model.NewTable;
+import io.nyala.storage.metastore.model.SharingMark;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Finds the {@link SharingMark} for a table that a statement puts on existing directories. */
+public final class SharingMarks {
+  private SharingMarks() {}
+
+  /** Returns empty if the locations give the table no further files of other tables. */
+  public static Optional<SharingMark> forLocations(
+      StatementContext context, TableName table, List<String> locations) {
+    if (TemporaryMetastore.isTemporary(table)) {
+      return Optional.empty(); // Its only reader is checked directly.
+    }
+    Optional<TableSnapshot> current = context.snapshot().table(table);
+    int ownRank = current.map(own -> SharingMark.of(own.parameters()).rank()).orElse(0);
+    return locations.stream()
+        .filter(
+            location ->
+                current.filter(own -> (location + "/").startsWith(own.location() + "/")).isEmpty())
+        .map(context.overlappingTables())
+        .flatMap(List::stream)
+        .filter(name -> !name.equals(table))
+        .flatMap(name -> context.snapshot().table(name).stream())
+        .map(other -> SharingMark.of(other.parameters()).rank())
+        .max(Integer::compare)
+        .map(rank -> new SharingMark(Math.max(rank + 1, ownRank), context.user()));
+  }
+
+  /** Removes a mark that a statement has declared, as the output of SHOW CREATE TABLE does. */
+  static NewTable withoutMark(NewTable table) {
+    Map<String, String> parameters = new HashMap<>(table.parameters());
+    parameters.remove(SharingMark.PARAMETER);
+    return table.withParameters(parameters);
+  }
+
+  /** Returns the parameters of a new table, with the mark for its directory. */
+  static Map<String, String> markedParameters(
+      StatementContext context, NewTable table, String location) {
+    Map<String, String> parameters = new HashMap<>(table.parameters());
+    forLocations(context, table.name(), List.of(location))
+        .ifPresent(mark -> parameters.put(SharingMark.PARAMETER, mark.encode()));
+    return parameters;
+  }
+}
