@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -638,6 +639,16 @@ public final class LocalMetastore implements AutoCloseable {
         throw new InvalidOperationException("new table " + renamed + " already exists");
       }
       String from = before.getSd().getLocation();
+      // In these cases Hive 4.0.1 leaves the statistics of partitions under the old name.
+      String mark = "TRANSLATED_TO_EXTERNAL";
+      boolean leavesStatistics =
+          "EXTERNAL_TABLE".equals(before.getTableType())
+              ? before.getParameters().containsKey(mark)
+                  && !changed.getParameters().containsKey(mark)
+              : !Objects.equals(from, changed.getSd().getLocation());
+      if (before.getPartitionKeysSize() > 0 && !leavesStatistics && statistics.containsKey(name)) {
+        statistics.put(renamed, statistics.remove(name));
+      }
       Optional<String> to =
           new LocalWarehouse(warehouse)
               .renamedLocation(

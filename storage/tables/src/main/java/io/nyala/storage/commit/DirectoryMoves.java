@@ -16,6 +16,7 @@ import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.edit.TableEditor;
+import io.nyala.storage.metastore.edit.TwoStepRename;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -275,6 +276,19 @@ public record DirectoryMoves(
   private boolean moveToRegisteredLocation(DirectoryMove move) {
     boolean isNewRegistered = isRegisteredAt(move.newTableName(), move.newLocation());
     boolean isOldRegistered = isRegisteredAt(move.table(), move.oldLocation());
+    if (!move.newTableName().equals(move.table())
+        && catalog
+            .table(move.table())
+            .filter(
+                table ->
+                    table.isPartitioned()
+                        && (isSameLocation(table.location(), move.newLocation())
+                            || (!isNewRegistered
+                                && isSameLocation(table.location(), move.oldLocation()))))
+            .isPresent()) {
+      new TwoStepRename(catalog, tableEditor).undoFirstStep(move.table(), move.oldLocation());
+      isOldRegistered = true;
+    }
     if (!isNewRegistered && !isOldRegistered) {
       LOG.warn(
           "Table {} was dropped while its directory was moved; files may remain in {}",

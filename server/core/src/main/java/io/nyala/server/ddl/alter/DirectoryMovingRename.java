@@ -21,8 +21,8 @@ import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.DdlRollback;
-import io.nyala.storage.metastore.edit.StatisticsWriter;
 import io.nyala.storage.metastore.edit.TableEditor;
+import io.nyala.storage.metastore.edit.TwoStepRename;
 import io.nyala.storage.service.CatalogEditors;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +48,6 @@ final class DirectoryMovingRename {
   private final CatalogEditor catalogEditor;
   private final TableEditor tableEditor;
   private final DirectoryMoves directoryMoves;
-  private final StatisticsWriter statisticsWriter;
 
   DirectoryMovingRename(MetastoreCatalog metastore, CatalogEditors editors, HdfsAccess hdfs) {
     this.hdfs = hdfs;
@@ -56,7 +55,6 @@ final class DirectoryMovingRename {
     this.catalogEditor = editors.catalogEditor();
     this.tableEditor = editors.tableEditor();
     this.directoryMoves = editors.directoryMoves();
-    this.statisticsWriter = editors.statisticsWriter();
   }
 
   /**
@@ -112,8 +110,7 @@ final class DirectoryMovingRename {
     if (isExternal
         && !hasDefaultLocation
         && (avoidsMetastore || !userHdfs.userFiles().isExclusive(List.of(from), follows))) {
-      dropPartitionStatistics(table);
-      tableEditor.renameWithoutMovingDirectory(name, target, context.user(), Optional.empty());
+      renameEntry(context, table, target, Optional.empty());
       return;
     }
     Path to =
@@ -177,22 +174,15 @@ final class DirectoryMovingRename {
                             >= 0));
   }
 
-  /**
-   * Unless the metastore moves the directory, it leaves the column statistics of partitions under
-   * the table's old name (HiveAlterHandler in 4.0.1). A new table of that name would show them, and
-   * they would make later renames fail.
-   */
-  private void dropPartitionStatistics(TableSnapshot table) {
-    // The metastore refuses this for transactional tables. The client for Hive 3 does it by itself.
+  /** Renames the metastore's entry. The client for Hive 3 removes the partitions' statistics. */
+  private void renameEntry(
+      StatementContext context, TableSnapshot table, TableName target, Optional<String> location) {
     if (table.isPartitioned()
-        && !table.has(TableCapability.METASTORE_TRANSACTIONS)
+        && table.has(TableCapability.HIVE_PARTITIONS)
         && !catalog.isHive3(table.name().database())) {
-      statisticsWriter.dropColumnStatistics(
-          table.name(),
-          catalog.cachedTable(table.name()).stream()
-              .flatMap(cached -> cached.partitionIds().stream())
-              .map(partition -> partition.name())
-              .toList());
+      new TwoStepRename(catalog, tableEditor).rename(table, target, context.user(), location);
+    } else {
+      tableEditor.renameWithoutMovingDirectory(table.name(), target, context.user(), location);
     }
   }
 
@@ -211,12 +201,7 @@ final class DirectoryMovingRename {
       ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
     }
     if (!directoryMoves.move(
-        move,
-        () -> {
-          dropPartitionStatistics(table);
-          tableEditor.renameWithoutMovingDirectory(
-              name, target, context.user(), Optional.of(to.toString()));
-        })) {
+        move, () -> renameEntry(context, table, target, Optional.of(to.toString())))) {
       throw DdlErrors.failed(
           "Unable to alter table. The directory of "
               + name

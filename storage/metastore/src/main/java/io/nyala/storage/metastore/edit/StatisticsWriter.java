@@ -231,7 +231,7 @@ public final class StatisticsWriter {
   }
 
   /** Removes the column statistics of partitions, with one call for each. */
-  public void dropColumnStatistics(TableName name, List<String> partitions) {
+  private void dropColumnStatistics(TableName name, List<String> partitions) {
     parallelCalls.forEach(
         partitions,
         partition ->

@@ -1,0 +1,60 @@
+package io.nyala.storage.metastore.edit;
+
+import io.nyala.spi.catalog.TableKind;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.metastore.MetastoreCatalog;
+import java.util.Optional;
+
+/** Renames a partitioned table whose directory the metastore must not move. */
+public record TwoStepRename(MetastoreCatalog catalog, TableEditor editor) {
+  /**
+   * Like {@link TableEditor#renameWithoutMovingDirectory}, but the column statistics of partitions
+   * follow the table. Hive 4.0.1 leaves them under the old name, for a later table to show, if the
+   * rename also changes a managed table's location or removes an external table's mark
+   * (HiveAlterHandler). These changes therefore come first. An external table must have the mark.
+   */
+  public void rename(TableSnapshot source, TableName to, String user, Optional<String> location) {
+    TableName from = source.name();
+    boolean isExternal = source.kind() == TableKind.EXTERNAL_TABLE;
+    try {
+      editor.prepare(
+          from,
+          "",
+          table -> {
+            if (isExternal) {
+              table.getParameters().remove(CatalogEditor.TRANSLATED_TO_EXTERNAL);
+            } else {
+              location.ifPresent(moved -> SparkTableEntries.setLocation(table, moved));
+            }
+          });
+      editor.renameWithoutMovingDirectory(from, to, user, location);
+    } catch (NyalaException e) {
+      try {
+        undoFirstStep(from, source.location());
+      } catch (NyalaException undoFailure) {
+        e.addSuppressed(undoFailure);
+      }
+      throw e;
+    }
+    if (isExternal) {
+      editor.enableDirectoryRename(to, user);
+    }
+  }
+
+  /** Undoes the first change of {@link #rename}, if it was made. */
+  public void undoFirstStep(TableName name, String location) {
+    TableSnapshot current = catalog.table(name).orElse(null);
+    if (current == null) {
+      return;
+    }
+    if (current.kind() == TableKind.EXTERNAL_TABLE
+        && !CatalogEditor.isTranslatedToExternal(current)) {
+      editor.prepare(
+          name, "", table -> table.putToParameters(CatalogEditor.TRANSLATED_TO_EXTERNAL, "TRUE"));
+    } else if (current.kind() != TableKind.EXTERNAL_TABLE && !current.location().equals(location)) {
+      editor.prepare(name, "", table -> SparkTableEntries.setLocation(table, location));
+    }
+  }
+}
