@@ -88,6 +88,7 @@ public final class AccessTracker {
   private final long policyVersion;
   private final ViewReferences viewReferences = new ViewReferences();
   private GrantedAccess.ViewReads viewReads;
+  private final Set<EditorRead> editorReads = new LinkedHashSet<>();
   private boolean isSessionDependent;
   private boolean isPlanNotReusable;
   private final CallNotes callNotes = CallNotes.empty();
@@ -433,10 +434,16 @@ public final class AccessTracker {
         List.copyOf(grantedPrivileges),
         List.copyOf(tagCheckedRequests),
         viewReads,
+        List.copyOf(editorReads),
         applied,
         policyVersion,
         !isPlanNotReusable,
         context.constants().startTime());
+  }
+
+  /** Adds a right of a policy's editor, which must last while the statement runs. */
+  public void addEditorRead(EditorRead read) {
+    editorReads.add(read);
   }
 
   public CallNotes callNotes() {

@@ -2,6 +2,7 @@ package io.nyala.planner.authorization;
 
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
@@ -41,6 +42,7 @@ public final class GrantedAccess {
   private final List<TagCheckedRequest> tagCheckedRequests;
 
   private final ViewReads viewReads;
+  private final List<EditorRead> editorReads;
   private final List<AppliedPolicy> appliedPolicies;
 
   /**
@@ -83,6 +85,7 @@ public final class GrantedAccess {
       List<AccessRequest> grantedPrivileges,
       List<TagCheckedRequest> tagCheckedRequests,
       ViewReads viewReads,
+      List<EditorRead> editorReads,
       List<AppliedPolicy> appliedPolicies,
       long policyVersion,
       boolean isPlanReusable,
@@ -93,6 +96,7 @@ public final class GrantedAccess {
         grantedPrivileges,
         tagCheckedRequests,
         viewReads,
+        editorReads,
         appliedPolicies,
         List.of(),
         policyVersion,
@@ -106,6 +110,7 @@ public final class GrantedAccess {
       List<AccessRequest> grantedPrivileges,
       List<TagCheckedRequest> tagCheckedRequests,
       ViewReads viewReads,
+      List<EditorRead> editorReads,
       List<AppliedPolicy> appliedPolicies,
       List<GrantedAccess> materializedViewAccess,
       long policyVersion,
@@ -114,6 +119,7 @@ public final class GrantedAccess {
     this.materializedViewAccess = List.copyOf(materializedViewAccess);
     this.accessControl = accessControl;
     this.viewReads = viewReads;
+    this.editorReads = editorReads;
     this.accessContext = accessContext;
     this.grantedPrivileges = List.copyOf(grantedPrivileges);
     this.tagCheckedRequests = List.copyOf(tagCheckedRequests);
@@ -188,6 +194,7 @@ public final class GrantedAccess {
         grantedPrivileges,
         tagCheckedRequests,
         viewReads,
+        editorReads,
         appliedPolicies,
         views,
         plannedPolicyVersion,
@@ -239,6 +246,11 @@ public final class GrantedAccess {
         each -> accessControl.tagPolicies().require(current, each.request(), each.tags()));
     new ViewShares(accessControl, current).require(viewReads.all());
     appliedPolicies.forEach(applied -> requirePolicyUnchanged(current, applied));
+    if (!editorReads.stream().allMatch(read -> read.isAllowed(accessControl, current))) {
+      throw HiveErrors.accessDenied(
+          current.identity().user(),
+          "may not continue this statement: a row filter or mask cannot be evaluated any more. Ask the policy administrator to check it");
+    }
     lastCheck = new CompletedCheck(tenants, version, now, groups);
   }
 
@@ -256,6 +268,7 @@ public final class GrantedAccess {
         grantedPrivileges,
         tagCheckedRequests,
         viewReads,
+        editorReads,
         appliedPolicies,
         materializedViewAccess.stream()
             .map(view -> view.copyForPlanCache(sharedAccessControl))
@@ -277,7 +290,9 @@ public final class GrantedAccess {
   public Optional<GrantedAccess> recheckForNewRun(
       AccessControl current, AccessContext newContext, Instant now) {
     long version = current.policyVersion();
-    if (!isPlanReusable || version != plannedPolicyVersion) {
+    if (!isPlanReusable
+        || version != plannedPolicyVersion
+        || !editorReads.stream().allMatch(read -> read.isAllowed(current, newContext))) {
       return Optional.empty();
     }
     // A view that lends nothing any more may have been defined again by another author.
@@ -321,6 +336,7 @@ public final class GrantedAccess {
             grantedPrivileges,
             tagCheckedRequests,
             viewReads,
+            editorReads,
             appliedPolicies,
             views,
             version,

@@ -8,6 +8,8 @@ import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.planner.testing.TestCatalog;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.AccessContext;
+import io.nyala.spi.security.UserIdentity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
@@ -94,5 +96,20 @@ class GrantedAccessTest {
     access.changed();
     granted.requireStillGranted(SOON);
     assertThat(access.asked()).isEmpty();
+  }
+
+  @Test
+  void endsWhenTheEditorOfARuleLosesItsLookupTable() {
+    access
+        .rowFilter("ann", "default.flights", "delay in (select max(f.delay) from flights f)")
+        .editedBy("eve")
+        .allow("eve", "default/flights");
+    GrantedAccess granted = granted("select origin from flights");
+    AccessContext ann = new AccessContext(new UserIdentity("ann", "ann", Set.of(), ""), "", "");
+    assertThat(granted.recheckForNewRun(access, ann, SOON)).isPresent();
+    access.expire("eve", "default/flights");
+    assertThat(granted.recheckForNewRun(access, ann, SOON)).isEmpty();
+    access.changed();
+    assertRefused(ErrorCode.ACCESS_DENIED, () -> granted.requireStillGranted(SOON));
   }
 }

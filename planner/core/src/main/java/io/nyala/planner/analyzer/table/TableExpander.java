@@ -7,9 +7,9 @@ import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.analyzer.scope.TextReplacements;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.authorization.ColumnUse;
+import io.nyala.planner.authorization.EditorRead;
 import io.nyala.planner.authorization.TableUse;
 import io.nyala.planner.authorization.ViewRead;
-import io.nyala.planner.authorization.ViewShares;
 import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.QualifiedName;
@@ -27,15 +27,10 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.error.SimilarNames;
-import io.nyala.spi.security.AccessAction;
-import io.nyala.spi.security.AccessContext;
-import io.nyala.spi.security.AccessControl;
-import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.PolicySubqueryRules;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
 import io.nyala.spi.security.TableProtection;
-import io.nyala.spi.security.UserIdentity;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -258,11 +253,7 @@ public final class TableExpander {
               + table.name()
               + ", whose rows depend on the reader's rights. Copy the rows that it needs to a table");
     }
-    if (!isListed
-        && subqueryRules
-            .editorIdentity(editor)
-            .filter(editorIdentity -> mayReadWholeTable(editorIdentity, table))
-            .isEmpty()) {
+    if (!isListed && !mayReadWholeTable(editor, table)) {
       throw SemanticErrors.withoutLocation(
           ErrorCode.ACCESS_DENIED,
           "A row filter or mask is not permitted to read the table "
@@ -280,23 +271,16 @@ public final class TableExpander {
     }
   }
 
-  private boolean mayReadWholeTable(UserIdentity editor, TableSnapshot table) {
-    AccessControl policies = analysisContext.plannerContext().accessControl();
-    AccessContext userContext = analysisContext.plannerContext().accessContext();
-    AccessContext context =
-        new AccessContext(editor, userContext.queryId(), userContext.sessionId());
-    String database = table.name().database();
-    AccessRequest all =
-        new AccessRequest(AccessAction.SELECT, new TableObject(database, table.name().table()));
-    if (!policies.isAllowed(context, all)
-        || !ViewSources.storedReadsOf(table, analysisContext.plannerContext().catalog(), policies)
-            .stream()
-            .allMatch(new ViewShares(policies, context)::allows)) {
-      return false;
-    }
-    List<String> columns = table.allColumns().stream().map(Column::name).toList();
-    TablePolicy policy = policies.tablePolicy(context, database, table.name().table(), columns);
-    return policy.rowFilter().isEmpty() && policy.masks().isEmpty();
+  private boolean mayReadWholeTable(String editor, TableSnapshot table) {
+    PlannerContext context = analysisContext.plannerContext();
+    EditorRead read =
+        new EditorRead(
+            editor,
+            table.name(),
+            table.allColumns().stream().map(Column::name).toList(),
+            ViewSources.storedReadsOf(table, context.catalog(), context.accessControl()));
+    analysisContext.accessTracker().addEditorRead(read);
+    return read.isAllowed(context.accessControl(), context.accessContext());
   }
 
   /**
