@@ -206,19 +206,28 @@ final class IcebergTablesTest {
 
   @Test
   void formerNamesOfColumnsNeedTheWholeTable() {
+    List<TestAccessControl> onFormerName =
+        List.of(
+            reader().mask("ann", "default.evolved", "a", "'-'"),
+            reader().denyColumn("ann", "default/evolved/a"));
     for (TestAccessControl rights :
         List.of(
             reader().mask("ann", "default.evolved", "label", "'-'"),
-            reader().mask("ann", "default.evolved", "a", "'-'"),
+            onFormerName.get(0),
             reader().denyColumn("ann", "default/evolved/label"),
-            reader().denyColumn("ann", "default/evolved/a"),
+            onFormerName.get(1),
             reader().rowFilter("ann", "default.evolved", "id > 1"))) {
       LocalServer.Client ann = server.client("ann", rights);
       for (String version : List.of(BEFORE_RENAME, "'first'")) {
         assertThat(ann.ask("select a from evolved for system_version as of " + version).error())
             .contains("ACCESS_DENIED", "renamed or dropped");
       }
-      assertThat(rows(ann, "select id from evolved for system_version as of 'audit'")).isNotEmpty();
+      String branch = "select id from evolved for system_version as of 'audit'";
+      if (onFormerName.contains(rights)) {
+        assertThat(ann.ask(branch).error()).contains("ACCESS_DENIED", "was renamed");
+      } else {
+        assertThat(rows(ann, branch)).isNotEmpty();
+      }
     }
     TestAccessControl rights = reader();
     LocalServer.Client ann = server.client("ann", rights);
