@@ -3,10 +3,14 @@ package io.nyala.inprocess.secrecy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.security.AccessAction;
+import io.nyala.spi.type.DataType;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.Logger;
@@ -34,7 +38,7 @@ final class ViewsOverHiddenTablesTest {
 
   @BeforeAll
   static void start() throws TException {
-    server = new LocalServer(directory, List.of("default"));
+    server = new LocalServer(directory, List.of("default", "elsewhere"));
     admin = server.client(TestAccessControl.ADMIN, new TestAccessControl());
     create(
         "create table below_all (a int, concealed string)",
@@ -338,6 +342,80 @@ final class ViewsOverHiddenTablesTest {
       StatementOutcome outcome = eve.ask(statement);
       assertThat(outcome.error() + outcome.text()).as(statement).isEqualTo("[[1]]");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "select a from patterns where from_unixtime(a) > '1970-01-01 12'",
+        "select a from patterns where current_timestamp > utc_timestamp()",
+        "select a from patterns where current_database() <> 'default'",
+        "select a from (select a, hour(from_unixtime(a)) h from patterns) t where h > 0",
+        "select a from patterns join (select hour(from_unixtime(0)) h) t on a < h",
+        "select a from patterns where a < (select max(hour(from_unixtime(salary))) from staff where salary = 1)",
+        "select if(hour(from_unixtime(a)) > 0, a, null) a from patterns",
+        "select count(*) a from patterns group by to_date(from_unixtime(21598 + a))",
+        "select a from patterns order by hour(from_unixtime(21598 + a)), a limit 1"
+      })
+  void theSessionDoesNotChangeWhatAViewHides(String query) {
+    create(
+        "create or replace view shifting as " + query,
+        "create or replace view on_shifting as select a from shifting");
+    String sql = "select a from default.on_shifting order by a";
+    String expected = admin.ask(sql).text();
+    TestAccessControl rights =
+        new TestAccessControl()
+            .allow("eve", "default/on_shifting")
+            .allow("eve", "default/shifting");
+    assertThat(askElsewhere("eve", rights, sql)).isEqualTo(expected);
+    assertThat(askElsewhere(TestAccessControl.ADMIN, rights, sql)).isNotEqualTo(expected);
+  }
+
+  @Test
+  void aViewThatOnlyShowsTimesFollowsTheSession() {
+    create(
+        "create view shown as select from_unixtime(a) t, cast(null as string) n, rank() over (order by a) r from patterns where a in (1, 7) and current_user() <> ''");
+    TestAccessControl rights = new TestAccessControl().allow("eve", "default/shown");
+    assertThat(askElsewhere("eve", rights, "select t from default.shown"))
+        .isEqualTo("[[1970-01-01 18:00:01]]");
+  }
+
+  @Test
+  void aViewOfSparkKeepsItsOwnZone() {
+    String text = "select a from default.patterns where from_unixtime(a) = '1970-01-01 18:00:01'";
+    server
+        .storage()
+        .editors()
+        .catalogEditor()
+        .createView(
+            new TableName("default", "of_spark"),
+            "admin",
+            List.of(new Column("a", DataType.INT, "")),
+            0,
+            text,
+            text,
+            Map.of(
+                "view.catalogAndNamespace.numParts",
+                "2",
+                "view.catalogAndNamespace.part.0",
+                "spark_catalog",
+                "view.catalogAndNamespace.part.1",
+                "default",
+                "view.sqlConfig.spark.sql.session.timeZone",
+                "+18:00"),
+            false);
+    TestAccessControl rights = new TestAccessControl().allow("eve", "default/of_spark");
+    assertThat(askElsewhere("eve", rights, "select a from default.of_spark")).isEqualTo("[[1]]");
+  }
+
+  private static String askElsewhere(String user, TestAccessControl rights, String sql) {
+    LocalServer.Client client =
+        server.client(user, rights.allow(user, AccessAction.ANY, "elsewhere"));
+    assertThat(client.ask("use elsewhere").error()).isEmpty();
+    assertThat(client.ask("set hive.local.time.zone=+18:00").error()).isEmpty();
+    StatementOutcome outcome = client.ask(sql);
+    assertThat(outcome.error()).isEmpty();
+    return outcome.text();
   }
 
   @Test

@@ -19,6 +19,7 @@ public final class TableUse {
   private final Set<String> resultAffectingColumns = new LinkedHashSet<>();
   private final Set<String> columnsReadByPolicy = new LinkedHashSet<>();
   private final Map<String, Set<SourceColumn>> viewColumnSources = new HashMap<>();
+  private boolean ignoresSession;
 
   TableUse(TableName table, boolean isView, AuthorizationMode mode) {
     this.table = table;
@@ -41,6 +42,15 @@ public final class TableUse {
   /** Returns whether the reference is to a view. */
   public boolean isView() {
     return isView;
+  }
+
+  /** Returns whether the second pass must compute this view like the input of a row filter. */
+  public boolean ignoresSession() {
+    return ignoresSession;
+  }
+
+  public void markIgnoresSession() {
+    ignoresSession = true;
   }
 
   public AuthorizationMode authorizationMode() {

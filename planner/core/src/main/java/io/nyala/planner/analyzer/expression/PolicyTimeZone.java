@@ -142,7 +142,7 @@ public record PolicyTimeZone(AnalysisContext context, CallBuilder calls) {
     return values.stream().anyMatch(value -> hasInstant(CallBuilder.typeOf(value)));
   }
 
-  private static boolean hasInstant(DataType type) {
+  public static boolean hasInstant(DataType type) {
     return type.equals(DataType.TIMESTAMPLOCALTZ)
         || type.children().stream().anyMatch(PolicyTimeZone::hasInstant);
   }
@@ -155,7 +155,7 @@ public record PolicyTimeZone(AnalysisContext context, CallBuilder calls) {
           .callNotes()
           .warnings()
           .add(
-              "A view with a row filter or mask computes times in the site's time zone, "
+              "A view that hides rows or values computes times in the site's time zone, "
                   + context.zone());
     }
     return context.zone();
@@ -164,7 +164,7 @@ public record PolicyTimeZone(AnalysisContext context, CallBuilder calls) {
   private static NyalaException refusal(AnalysisContext context) {
     return new NyalaException(
         ErrorCode.INVALID_SETTING,
-        "A row filter or mask can be computed only in the site's time zone. Run SET hive.local.time.zone="
+        "A row filter, mask or view that hides data can be computed only in the site's time zone. Run SET hive.local.time.zone="
             + context.zone());
   }
 

@@ -189,6 +189,12 @@ public final class SparkQueryTranslator {
     return view.parameters().getOrDefault(SparkProperties.VIEW_SETTING_PREFIX + key, "");
   }
 
+  /** Returns whether Spark has stored this time zone with a view. */
+  public static boolean isDefinedInZone(TableSnapshot view, ZoneId zone) {
+    String key = SparkProperties.VIEW_SETTING_PREFIX + "spark.sql.session.timeZone";
+    return isSameZone(view.parameters().getOrDefault(key, ""), zone);
+  }
+
   private static boolean isSameZone(String name, ZoneId zone) {
     try {
       return ZoneId.of(name, ZoneId.SHORT_IDS).getRules().equals(zone.getRules());

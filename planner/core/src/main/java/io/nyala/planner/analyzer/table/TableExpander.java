@@ -132,8 +132,17 @@ public final class TableExpander {
   private AnalyzedQuery expand(
       TableSnapshot view, Relation.TableReference reference, TableUse use, String key) {
     try {
+      boolean ignoresSession =
+          analysisContext
+              .accessTracker()
+              .firstPassUse(key)
+              .filter(TableUse::ignoresSession)
+              .isPresent();
       ViewExpander expander =
-          new ViewExpander(PolicyExpressions.contextOfView(analysisContext, view));
+          new ViewExpander(
+              ignoresSession
+                  ? analysisContext.underPolicy()
+                  : PolicyExpressions.contextOfView(analysisContext, view));
       return analysisContext
           .accessTracker()
           .viewReferences()

@@ -96,6 +96,11 @@ final class ViewExpander {
         use.viewColumnSources().put(columns.get(i).name(), origins);
       }
     }
+    if (!analysisContext.accessTracker().isSecondPass()
+        && SessionInfluence.changesSelection(analysisContext, use, query.rel())
+        && !maySelectSources()) {
+      use.markIgnoresSession();
+    }
     CallBuilder calls = new CallBuilder(analysisContext);
     List<RexNode> typedColumns = new ArrayList<>();
     List<Field> fields = new ArrayList<>();
@@ -123,13 +128,17 @@ final class ViewExpander {
   }
 
   private boolean hidesRowsFromUser(RelNode query) {
-    PlannerContext context = analysisContext.plannerContext();
     return analysisContext.accessTracker().isSecondPass()
         && mayDropRows(query)
-        && !analysisContext
-            .accessTracker()
-            .viewReferences()
-            .maySelectSources(context.accessControl(), context.accessContext());
+        && !maySelectSources();
+  }
+
+  private boolean maySelectSources() {
+    PlannerContext context = analysisContext.plannerContext();
+    return analysisContext
+        .accessTracker()
+        .viewReferences()
+        .maySelectSources(context.accessControl(), context.accessContext());
   }
 
   private static boolean mayDropRows(RelNode rel) {

@@ -1,0 +1,180 @@
+package io.nyala.planner.analyzer.table;
+
+import io.nyala.planner.analyzer.expression.CallBuilder;
+import io.nyala.planner.analyzer.expression.PolicyTimeZone;
+import io.nyala.planner.analyzer.scope.AnalysisContext;
+import io.nyala.planner.analyzer.spark.SparkQueryTranslator;
+import io.nyala.planner.authorization.TableUse;
+import io.nyala.planner.context.PlannerContext;
+import io.nyala.planner.context.TextSettings;
+import io.nyala.planner.logical.RelTypes;
+import io.nyala.planner.logical.SecureScan;
+import java.time.ZoneId;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Aggregate;
+import org.apache.calcite.rel.core.Filter;
+import org.apache.calcite.rel.core.Join;
+import org.apache.calcite.rel.core.Project;
+import org.apache.calcite.rel.core.Sort;
+import org.apache.calcite.rel.core.Union;
+import org.apache.calcite.rel.core.Values;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rex.RexCall;
+import org.apache.calcite.rex.RexCorrelVariable;
+import org.apache.calcite.rex.RexFieldAccess;
+import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexLiteral;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexOver;
+import org.apache.calcite.rex.RexShuttle;
+import org.apache.calcite.rex.RexSubQuery;
+import org.apache.calcite.sql.type.SqlTypeName;
+
+/**
+ * Finds out whether the session's time zone or database can change what a view selects: its
+ * conditions, groups, windows or limits. A value that only reaches the result does not count. In
+ * doubt, the answer is yes.
+ */
+final class SessionInfluence {
+  private final AnalysisContext context;
+  private final boolean isZoneShifted;
+  private boolean hasInfluencedField;
+  private boolean changesSelection;
+
+  private SessionInfluence(AnalysisContext context, boolean isZoneShifted) {
+    this.context = context;
+    this.isZoneShifted = isZoneShifted;
+  }
+
+  /** Examines the query of the view that has just been analysed. */
+  static boolean changesSelection(AnalysisContext context, TableUse view, RelNode query) {
+    PlannerContext planner = context.plannerContext();
+    ZoneId zone = planner.constants().zone();
+    // A view of Spark stores the zone that its author meant, and may be unreadable in any other.
+    boolean isZoneShifted =
+        !zone.equals(TextSettings.zoneOfPolicies(planner))
+            && context.accessTracker().tableUses().stream()
+                .dropWhile(use -> use != view)
+                .filter(TableUse::isView)
+                .flatMap(use -> planner.catalog().table(use.table()).stream())
+                .noneMatch(each -> SparkQueryTranslator.isDefinedInZone(each, zone));
+    if (!isZoneShifted && !context.accessTracker().isSessionDependent()) {
+      return false;
+    }
+    SessionInfluence influence = new SessionInfluence(context, isZoneShifted);
+    BitSet unused = influence.influencedFields(query);
+    return influence.changesSelection;
+  }
+
+  private BitSet influencedFields(RelNode rel) {
+    BitSet input = new BitSet();
+    int offset = 0;
+    for (RelNode each : rel.getInputs()) {
+      int start = rel instanceof Union ? 0 : offset;
+      influencedFields(each).stream().forEach(field -> input.set(start + field));
+      offset += each.getRowType().getFieldCount();
+    }
+    hasInfluencedField |= !input.isEmpty();
+    BitSet output = new BitSet();
+    if (rel instanceof SecureScan scan) {
+      return scan.table().isView() ? influencedFields(scan.innerTree()) : fieldsOfTable(scan);
+    } else if (rel instanceof Project project) {
+      for (int i = 0; i < project.getProjects().size(); i++) {
+        output.set(i, isInfluenced(project.getProjects().get(i), input));
+      }
+      return output;
+    } else if (rel instanceof Aggregate aggregate) {
+      changesSelection |= aggregate.getGroupSet().toBitSet().intersects(input);
+      for (int i = 0; i < aggregate.getAggCallList().size(); i++) {
+        List<Integer> arguments = aggregate.getAggCallList().get(i).getArgList();
+        output.set(aggregate.getGroupCount() + i, arguments.stream().anyMatch(input::get));
+      }
+      return output;
+    } else if (rel instanceof Sort sort) {
+      changesSelection |=
+          (sort.fetch != null || sort.offset != null) && isAnyInfluenced(sort.getSortExps(), input);
+    } else if (rel instanceof Filter filter) {
+      addSelector(filter.getCondition(), input);
+    } else if (rel instanceof Join join) {
+      addSelector(join.getCondition(), input);
+    } else if (rel instanceof Values values) {
+      values.getTuples().forEach(row -> row.forEach(value -> addSelector(value, input)));
+    } else if (!(rel instanceof Union)) {
+      changesSelection |= !input.isEmpty();
+      rel.accept(
+          new RexShuttle() {
+            @Override
+            public RexNode visitCall(RexCall call) {
+              addSelector(call, input);
+              return call;
+            }
+          });
+    }
+    return input;
+  }
+
+  /** A text file can store instants without a zone, and AS OF can name a local time. */
+  private BitSet fieldsOfTable(SecureScan scan) {
+    changesSelection |= isZoneShifted && scan.table().isTimeTravelOrMetadataTable();
+    boolean isRemote = scan.table().remoteKind().isPresent();
+    BitSet fields = new BitSet();
+    scan.getRowType().getFieldList().stream()
+        .filter(field -> isZoneShifted && (isRemote || hasInstant(field.getType())))
+        .forEach(field -> fields.set(field.getIndex()));
+    return fields;
+  }
+
+  private void addSelector(RexNode value, BitSet input) {
+    if (isInfluenced(value, input)) {
+      changesSelection = true;
+    }
+  }
+
+  private boolean isAnyInfluenced(List<RexNode> values, BitSet input) {
+    boolean isAny = false;
+    for (RexNode value : values) {
+      isAny |= isInfluenced(value, input);
+    }
+    return isAny;
+  }
+
+  private boolean isInfluenced(RexNode value, BitSet input) {
+    if (value instanceof RexInputRef reference) {
+      return input.get(reference.getIndex());
+    }
+    if (value instanceof RexFieldAccess access) {
+      return isInfluenced(access.getReferenceExpr(), input);
+    }
+    if (value instanceof RexLiteral literal) {
+      // The analysis has replaced current_database() by its value.
+      return context.accessTracker().isSessionDependent()
+          && CallBuilder.typeOf(literal).isCharacter()
+          && context.plannerContext().currentDatabase().equals(RexLiteral.stringValue(literal));
+    }
+    if (!(value instanceof RexCall call)) {
+      return value instanceof RexCorrelVariable && hasInfluencedField;
+    }
+    boolean isInfluenced =
+        isAnyInfluenced(call.getOperands(), input)
+            || (isZoneShifted
+                && (call.getOperator().isDynamicFunction()
+                    || Stream.concat(Stream.of(call), call.getOperands().stream())
+                        .anyMatch(each -> hasInstant(each.getType()))));
+    if (call instanceof RexSubQuery subquery) {
+      isInfluenced |= !influencedFields(subquery.rel).isEmpty();
+    } else if (call instanceof RexOver over) {
+      over.getWindow().partitionKeys.forEach(key -> addSelector(key, input));
+      over.getWindow().orderKeys.forEach(key -> addSelector(key.left, input));
+    }
+    // The condition of a CASE can hide a value, as a mask does.
+    changesSelection |= isInfluenced && call.getType().getSqlTypeName() == SqlTypeName.BOOLEAN;
+    return isInfluenced;
+  }
+
+  private static boolean hasInstant(RelDataType type) {
+    return PolicyTimeZone.hasInstant(RelTypes.toDataType(type));
+  }
+}
