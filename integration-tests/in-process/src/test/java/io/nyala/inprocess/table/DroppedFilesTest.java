@@ -566,4 +566,31 @@ final class DroppedFilesTest {
 
     assertThat(rows("t")).isEqualTo("[[1, 1], [2, 1]]");
   }
+
+  @Test
+  void convertedTableKeepsPartitionsWithAnyDirectoryName() {
+    run(
+        "create table t (a int) partitioned by (p int) stored as orc location '~/env=prod'",
+        "alter table t add partition (p=1) location '~/env=prod/2026/01'",
+        "insert into t values (1, 1)",
+        "alter table t convert to iceberg",
+        "create table peek (a int) stored as orc location '~/env=prod/2026/01'");
+
+    assertThat(admin.ask("truncate table peek").error()).contains("another table");
+    run("drop table peek");
+
+    assertThat(rows("t")).isEqualTo("[[1, 1]]");
+  }
+
+  @Test
+  void temporaryTableReleasesItsFormerLocation() {
+    run(
+        "create table t as select 1 a",
+        "create temporary table e (a int) location '~/t/e'",
+        "insert into e values (2)",
+        "alter table e set location '~/e'",
+        "truncate table t");
+
+    assertThat(rows("t")).isEqualTo("[]");
+  }
 }

@@ -228,7 +228,7 @@ record Landing(
   WriteMarks withoutFormerNames(WriteMarks update, Predicate<TableName> exists) {
     WriteMarks all = update;
     for (Map.Entry<String, String> mark : marks.entrySet()) {
-      if (mark.getKey().startsWith(MARK_PREFIX) && !mark.getKey().equals(markName(source))) {
+      if (storedPosition().isEmpty() && mark.getKey().startsWith(MARK_PREFIX)) {
         String[] name = mark.getKey().substring(MARK_PREFIX.length()).split("\\.", 2);
         if (!exists.test(new TableName(name[0], name[1]))
             && bounds.isTopic(LandingPosition.decode(mark.getValue()).topic())) {

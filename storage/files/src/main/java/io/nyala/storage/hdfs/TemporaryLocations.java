@@ -10,7 +10,6 @@ import java.io.OutputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
@@ -37,9 +36,12 @@ public final class TemporaryLocations {
     this.directory = directory;
   }
 
-  /** Records a location until {@link #remove}, or until it has not been renewed for an hour. */
+  /**
+   * Records a location until an {@link #update} omits it, or until it has not been renewed for an
+   * hour.
+   */
   public void add(String tableId, String location) {
-    Path file = new Path(directory, tableId + "." + Sha256.hex(location));
+    Path file = new Path(directory, fileName(tableId, location));
     FileSystem files = hdfs.fileSystem(file);
     FileStatus existing = hdfs.statusOrNull(file);
     if (existing != null && existing.getLen() > 0) {
@@ -53,15 +55,6 @@ public final class TemporaryLocations {
       }
     } catch (IOException e) {
       throw HdfsAccess.storageError("record the location of a temporary table in", directory, e);
-    }
-  }
-
-  /** Forgets all locations of a table. */
-  public void remove(String tableId) {
-    for (FileStatus file : list()) {
-      if (tableIdOf(file).equals(tableId)) {
-        hdfs.delete(file.getPath());
-      }
     }
   }
 
@@ -89,19 +82,36 @@ public final class TemporaryLocations {
     return List.copyOf(current.values());
   }
 
-  /** Renews the locations of this coordinator's tables, and forgets those that have expired. */
-  public void renew(Set<String> tableIds, long nowMillis) {
+  /** Replaces and renews the locations of some tables, and forgets the expired ones of others. */
+  public void update(Map<String, List<String>> byTableId, long nowMillis) {
+    Map<String, UsedLocation> missing = new HashMap<>();
+    byTableId.forEach(
+        (id, locations) ->
+            locations.forEach(
+                location -> missing.put(fileName(id, location), new UsedLocation(id, location))));
     for (FileStatus file : list()) {
-      if (tableIds.contains(tableIdOf(file))) {
-        try {
-          hdfs.fileSystem(directory).setTimes(file.getPath(), nowMillis, -1);
-        } catch (IOException e) {
-          throw HdfsAccess.storageError("renew", file.getPath(), e);
+      long ageMillis = nowMillis - file.getModificationTime();
+      if (file.getLen() > 0 && missing.remove(file.getPath().getName()) != null) {
+        if (ageMillis > LIFETIME_MILLIS / 6) {
+          renew(file.getPath(), nowMillis);
         }
-      } else if (nowMillis - file.getModificationTime() > LIFETIME_MILLIS) {
+      } else if (byTableId.containsKey(tableIdOf(file)) || ageMillis > LIFETIME_MILLIS) {
         hdfs.delete(file.getPath());
       }
     }
+    missing.values().forEach(used -> add(used.tableId(), used.location()));
+  }
+
+  private void renew(Path file, long nowMillis) {
+    try {
+      hdfs.fileSystem(file).setTimes(file, nowMillis, -1);
+    } catch (IOException e) {
+      throw HdfsAccess.storageError("renew", file, e);
+    }
+  }
+
+  private static String fileName(String tableId, String location) {
+    return tableId + "." + Sha256.hex(location);
   }
 
   private static String tableIdOf(FileStatus file) {

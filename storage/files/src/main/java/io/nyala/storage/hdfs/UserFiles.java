@@ -6,6 +6,7 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.filesystem.MountTable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.hdfs.DistributedFileSystem;
 import org.apache.hadoop.security.AccessControlException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,9 +44,6 @@ public final class UserFiles {
   public static final Pattern FORMAT_DIRECTORY =
       Pattern.compile(
           "(/metadata|/data(/[^/=]+=[^/]*)*|(/[^/=]+=[^/]*)*/(base|delta|delete_delta)_[-\\d_v]+)$");
-
-  /** The path of a partition, where a table that was converted to Iceberg keeps its older files. */
-  public static final Pattern PARTITION_DIRECTORY = Pattern.compile("(/[^/=]+=[^/]*)+$");
 
   private static final Logger LOG = LoggerFactory.getLogger(UserFiles.class);
   private static final FsPermission TRASH_PERMISSION = new FsPermission("700");
@@ -161,11 +160,15 @@ public final class UserFiles {
    * directory shares it on purpose, and does not count, unless the files lie in its {@link
    * #FORMAT_DIRECTORY} or it is an Iceberg table.
    *
+   * @param roots the directories of the table and of its relocated partitions
    * @param action completes "Cannot …"
    * @throws NyalaException see {@link #requireExclusive}
    */
   public void requireReplaceable(
-      Map<Path, List<Path>> filesByDirectory, Predicate<DirectoryOwner> isOwn, String action) {
+      Set<Path> roots,
+      Map<Path, List<Path>> filesByDirectory,
+      Predicate<DirectoryOwner> isOwn,
+      String action) {
     List<Path> likeFormats =
         filesByDirectory.values().stream()
             .flatMap(List::stream)
@@ -173,12 +176,14 @@ public final class UserFiles {
             .distinct()
             .filter(parent -> FORMAT_DIRECTORY.matcher(parent.toString()).find())
             .collect(Collectors.toCollection(ArrayList::new));
-    filesByDirectory.keySet().stream()
-        .filter(directory -> !filesByDirectory.get(directory).isEmpty())
-        .map(directory -> PARTITION_DIRECTORY.matcher(directory.toString()).replaceFirst(""))
-        .distinct()
-        .filter(this::hasIcebergMetadata)
-        .forEach(root -> likeFormats.add(new Path(root + "/metadata")));
+    List<Path> filled =
+        filesByDirectory.keySet().stream()
+            .filter(directory -> !filesByDirectory.get(directory).isEmpty())
+            .toList();
+    if (!filled.isEmpty() && isInIcebergTable(roots)) {
+      filled.forEach(
+          directory -> likeFormats.addAll(List.of(directory, new Path(directory, "metadata"))));
+    }
     if (otherOwners(likeFormats, isOwn).stream()
         .anyMatch(owner -> owner.kind() == DirectoryOwner.Kind.DATA_PATH)) {
       throw otherOwnerError(action);
@@ -216,10 +221,33 @@ public final class UserFiles {
             });
   }
 
-  private boolean hasIcebergMetadata(String root) {
-    return Stream.of("/metadata", "/_metadata")
-        .map(name -> hdfs.statusOrNull(new Path(root + name)))
+  /** Looks for Iceberg's metadata at and above the directories, up to that of a database. */
+  private boolean isInIcebergTable(Set<Path> directories) {
+    return directories.stream()
+        .flatMap(
+            directory ->
+                Stream.iterate(
+                    directory,
+                    path -> !path.isRoot() && !path.getName().endsWith(".db"),
+                    Path::getParent))
+        .distinct()
+        .flatMap(path -> Stream.of(new Path(path, "metadata"), new Path(path, "_metadata")))
+        .map(this::statusIfPermitted)
         .anyMatch(status -> status != null && status.isDirectory());
+  }
+
+  private @Nullable FileStatus statusIfPermitted(Path path) {
+    try {
+      return hdfs.statusOrNull(path);
+    } catch (NyalaException e) {
+      // An object store can allow a prefix without its ancestors.
+      if (hdfs.isObjectStore(path)
+          && (e.code() == ErrorCode.ACCESS_DENIED
+              || e.getCause() instanceof AccessDeniedException)) {
+        return null;
+      }
+      throw e;
+    }
   }
 
   /** Returns the refusal of an action that would take the files of another owner. */

@@ -19,6 +19,7 @@ import io.nyala.storage.commit.log.CommitRecord;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.iceberg.NameMappingBuilder.FileSchema;
 import io.nyala.storage.metastore.ConstraintTransfer;
+import io.nyala.storage.metastore.ConvertedDirectories;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageFormats;
@@ -192,13 +193,21 @@ public record IcebergConversion(IcebergCatalog catalog, IcebergCaller caller, Ta
     }
     String nameMapping = nameMapping(table, initialMetadata, schemas);
     requireValuesWithinTypes(source);
+    Map<String, String> added = new HashMap<>(new TableTags(properties).tagParameters());
+    added.putAll(
+        ConvertedDirectories.parametersFor(
+            source.partitions().stream()
+                .map(partition -> catalog.normalizeLocation(partition.location()))
+                .filter(path -> path.startsWith(location + "/"))
+                .map(path -> path.substring(location.length()))
+                .toList()));
     MetastoreOperations operations =
         new MetastoreOperations(
             catalog,
             caller.hdfsUser(),
             tableName,
             location,
-            (base, next, file) -> switchMetastoreEntryToIceberg(next, file, properties));
+            (base, next, file) -> switchMetastoreEntryToIceberg(next, file, added));
     operations.useMetadataDirectory(METADATA_DIRECTORY);
     Transaction creation =
         org.apache.iceberg.Transactions.createTableTransaction(
@@ -415,11 +424,11 @@ public record IcebergConversion(IcebergCatalog catalog, IcebergCaller caller, Ta
    * partitions stay in the metastore until after this call, so no rows are lost if the call fails.
    */
   private void switchMetastoreEntryToIceberg(
-      TableMetadata metadata, String file, Map<String, String> properties) {
+      TableMetadata metadata, String file, Map<String, String> addedParameters) {
     Table table = catalog.loadMetastoreEntry(tableName);
     Map<String, String> stored = StorageFormats.withoutNullEntries(table.getParameters());
     stored.keySet().removeIf(IcebergConversion::isHiveTableParameter);
-    stored.putAll(new TableTags(properties).tagParameters());
+    stored.putAll(addedParameters);
     stored.put("EXTERNAL", "TRUE");
     stored.put("storage_handler", MetastoreEntry.STORAGE_HANDLER);
     table.setParameters(MetastoreEntry.parametersAfterCommit(stored, null, metadata, file));

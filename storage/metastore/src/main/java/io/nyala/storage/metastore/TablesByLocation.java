@@ -372,14 +372,14 @@ public final class TablesByLocation {
         directory.path().substring(TableLocation.of(outer.location()).path().length());
     boolean isLayout = UserFiles.FORMAT_DIRECTORY.matcher(relative).matches();
     try {
-      return (isLayout || UserFiles.PARTITION_DIRECTORY.matcher(relative).matches())
-          && catalog
-              .table(tableOf(outer))
-              .filter(
-                  table ->
-                      table.has(TableCapability.FILE_MANIFESTS)
-                          || (isLayout && table.has(TableCapability.METASTORE_TRANSACTIONS)))
-              .isPresent();
+      return catalog
+          .table(tableOf(outer))
+          .filter(
+              table ->
+                  table.has(TableCapability.FILE_MANIFESTS)
+                      ? isLayout || ConvertedDirectories.mayHoldFiles(table.parameters(), relative)
+                      : isLayout && table.has(TableCapability.METASTORE_TRANSACTIONS))
+          .isPresent();
     } catch (NyalaException e) {
       throw OwnerMap.unknownOwnersError(); // The cause can name a table that the user may not see.
     }

@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -219,7 +220,7 @@ final class ChangePlanner {
               .map(file -> new Path(file.path()))
               .toList());
     }
-    UserFiles userFiles = writeTransactions.hdfs().userFiles();
+    UserFiles userFiles = writeTransactions.hdfs().asUser(hdfsUser).userFiles();
     String action = "replace the files of " + table.table();
     if (DirectoryTarget.isDirectoryTarget(table)) {
       action = "replace the files in " + target.table().location();
@@ -238,7 +239,16 @@ final class ChangePlanner {
               .toList();
       userFiles.requireExclusive(likePartitions, owner -> false, action);
     }
+    String root = target.table().location();
     userFiles.requireReplaceable(
+        changes.stream()
+            .map(
+                change ->
+                    new Path(
+                        change.location().equals(root + "/" + change.name())
+                            ? root
+                            : change.location()))
+            .collect(Collectors.toSet()),
         files,
         owner ->
             owner.belongsTo(table)

@@ -154,14 +154,16 @@ public final class TableMarks {
   /**
    * Gives a table's marks to its future name, if the metastore has no table ids. The caller holds
    * the table's exclusive lock.
+   *
+   * @return deletes the marks of the old name, after the rename; never throws
    */
-  public void prepareRename(TableName name, TableName target) {
+  public Runnable prepareRename(TableName name, TableName target) {
     if (!catalog.router().isInMetastore(name)) {
-      return;
+      return () -> {};
     }
     Table table = loadTable(name);
     if (table.isSetId() || catalog.loadTable(target) != null) {
-      return;
+      return () -> {};
     }
     LockWait wait = LockWait.startingNow(MetastoreLocks.LOCK_TIMEOUT_MILLIS);
     Map<String, String> marks =
@@ -179,6 +181,7 @@ public final class TableMarks {
     if (!former.marks().equals(marks)) {
       append(name, tableKeyOf(renamed), former, marks);
     }
+    return () -> delete(table);
   }
 
   private void delete(Table table) {

@@ -80,11 +80,13 @@ public final class TableChangeCompiler {
   /** Runs a rename, if the table's files fit within the storage limit of its new database. */
   public void renameWithinLimit(
       StatementContext context, TableSnapshot table, TableName target, Runnable rename) {
+    Runnable deleteOldMarks = () -> {};
     if (table.has(FILES) && !table.isView()) {
       constraints().requireSettled(table.name()); // Recovery finds a table by its name.
-      marks.prepareRename(table.name(), target);
+      deleteOldMarks = marks.prepareRename(table.name(), target);
     }
     storageLimits.adopt(context, target, () -> directoriesOf(context, table), rename);
+    deleteOldMarks.run();
   }
 
   /** Leaves out the partitions that exist. {@code names} has their names, in the same order. */

@@ -19,6 +19,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.hive.metastore.api.AddPartitionsRequest;
@@ -57,8 +59,8 @@ public final class TemporaryMetastore implements CatalogSource {
   private static final Logger LOG = LoggerFactory.getLogger(TemporaryMetastore.class);
   private static final String INTERNAL_DATABASE_PREFIX = "/temporary-";
 
-  // Guarded by this; keyed by the database part of the internal name.
-  private final Map<String, TemporaryTable> tablesByInternalDatabase = new HashMap<>();
+  // Changes are guarded by this; keyed by the database part of the internal name.
+  private final Map<String, TemporaryTable> tablesByInternalDatabase = new ConcurrentHashMap<>();
   private final SecureRandom random = new SecureRandom();
   private final InstantSource clock;
   private final TemporaryDirectories directories;
@@ -165,10 +167,15 @@ public final class TemporaryMetastore implements CatalogSource {
   }
 
   private boolean alterTable(TemporaryTable temporaryTable, Table altered) {
-    if (!altered.getSd().getLocation().equals(temporaryTable.table.getSd().getLocation())) {
+    boolean moves =
+        !altered.getSd().getLocation().equals(temporaryTable.table.getSd().getLocation());
+    if (moves) {
       directories.chosenLocations().add(idOf(altered.getDbName()), altered.getSd().getLocation());
     }
     temporaryTable.table = altered.deepCopy();
+    if (moves) {
+      updateLocations(Set.of(altered.getDbName()));
+    }
     return true;
   }
 
@@ -176,10 +183,35 @@ public final class TemporaryMetastore implements CatalogSource {
     return database.substring(INTERNAL_DATABASE_PREFIX.length());
   }
 
-  private void recordIfOutside(Table table, Partition partition) {
+  private void recordIfRelocated(TemporaryTable table, Partition partition) {
+    if (isRelocated(table, partition)) {
+      directories
+          .chosenLocations()
+          .add(idOf(table.table.getDbName()), partition.getSd().getLocation());
+    }
+  }
+
+  private static boolean isRelocated(TemporaryTable table, Partition partition) {
     String location = partition.getSd().getLocation();
-    if (location != null && !location.startsWith(table.getSd().getLocation() + "/")) {
-      directories.chosenLocations().add(idOf(table.getDbName()), location);
+    return location != null
+        && !location.equals(
+            table.table.getSd().getLocation() + "/" + partitionName(table, partition));
+  }
+
+  /** A failure is only logged, because the periodic cleanup makes up for it. */
+  private void updateLocations(Set<String> databases) {
+    try {
+      directories
+          .chosenLocations()
+          .update(
+              databases.stream()
+                  .collect(
+                      Collectors.toMap(
+                          TemporaryMetastore::idOf,
+                          database -> chosenLocations(new TableName(database, "")))),
+              clock.millis());
+    } catch (NyalaException e) {
+      LOG.warn("Cannot update the locations of temporary tables: {}", e.getMessage());
     }
   }
 
@@ -190,7 +222,7 @@ public final class TemporaryMetastore implements CatalogSource {
         .toList();
   }
 
-  private synchronized DirectoryOwner ownerOf(String database, String location) {
+  private DirectoryOwner ownerOf(String database, String location) {
     TemporaryTable local = tablesByInternalDatabase.get(database);
     String table = local == null ? "temporary" : local.table.getTableName();
     return new DirectoryOwner(DirectoryOwner.Kind.TABLE, location, database, table, List.of());
@@ -210,16 +242,17 @@ public final class TemporaryMetastore implements CatalogSource {
             .filter(
                 location -> TemporaryDirectories.findGeneratedDirectoryName(location).isEmpty()),
         table.partitions.values().stream()
-            .map(partition -> partition.getSd().getLocation())
-            .filter(location -> location != null && !location.startsWith(root + "/")));
+            .filter(partition -> isRelocated(table, partition))
+            .map(partition -> partition.getSd().getLocation()));
   }
 
   private boolean alterPartitions(TemporaryTable temporaryTable, List<?> partitions) {
-    partitions.forEach(one -> recordIfOutside(temporaryTable.table, (Partition) one));
+    partitions.forEach(one -> recordIfRelocated(temporaryTable, (Partition) one));
     for (Object partition : partitions) {
       temporaryTable.partitions.put(
           partitionName(temporaryTable, (Partition) partition), ((Partition) partition).deepCopy());
     }
+    updateLocations(Set.of(temporaryTable.table.getDbName()));
     return true;
   }
 
@@ -262,13 +295,7 @@ public final class TemporaryMetastore implements CatalogSource {
 
   private boolean drop(String database, boolean deleteData) {
     TemporaryTable dropped = tablesByInternalDatabase.remove(database);
-    try {
-      directories.chosenLocations().remove(idOf(database));
-    } catch (NyalaException e) {
-      LOG.warn(
-          "The locations of a dropped temporary table stay protected for an hour: {}",
-          e.getMessage());
-    }
+    updateLocations(Set.of(database));
     if (dropped != null && deleteData && isDataDeletedOnDrop(dropped)) {
       dropped
           .partitions
@@ -311,7 +338,7 @@ public final class TemporaryMetastore implements CatalogSource {
         throw new AlreadyExistsException(
             "Partition already exists: " + partitionName(temporaryTable, partition));
       }
-      recordIfOutside(temporaryTable.table, partition);
+      recordIfRelocated(temporaryTable, partition);
     }
     request
         .getParts()
@@ -330,6 +357,7 @@ public final class TemporaryMetastore implements CatalogSource {
         directories.delete(dropped.getSd().getLocation(), temporaryTable.creator);
       }
     }
+    updateLocations(Set.of(request.getDbName()));
     return new DropPartitionsResult();
   }
 
@@ -451,13 +479,7 @@ public final class TemporaryMetastore implements CatalogSource {
    * this coordinator, or by a coordinator that has died.
    */
   public synchronized void removeUnusedDirectories() {
-    directories
-        .chosenLocations()
-        .renew(
-            tablesByInternalDatabase.keySet().stream()
-                .map(TemporaryMetastore::idOf)
-                .collect(Collectors.toSet()),
-            clock.millis());
+    updateLocations(tablesByInternalDatabase.keySet());
     directories.cleanUp(
         tablesByInternalDatabase.values().stream()
             .map(temporaryTable -> temporaryTable.table.getSd().getLocation())

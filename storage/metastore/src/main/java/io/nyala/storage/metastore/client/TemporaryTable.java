@@ -30,7 +30,7 @@ final class TemporaryTable {
    */
   final String creator;
 
-  Table table;
+  volatile Table table;
   final Map<String, Partition> partitions = new TreeMap<>();
   final Map<String, ColumnStatisticsObj> statisticsByColumn = new TreeMap<>();
   final List<Constraint> constraints = new ArrayList<>();

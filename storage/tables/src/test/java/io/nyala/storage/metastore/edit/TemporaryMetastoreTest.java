@@ -159,6 +159,9 @@ class TemporaryMetastoreTest {
       ageChosenLocations();
       other.temporaryMetastore().removeUnusedDirectories();
       assertThat(other.temporaryMetastore().owners()).isEmpty();
+
+      storage.temporaryMetastore().removeUnusedDirectories();
+      assertThat(other.temporaryMetastore().owners()).hasSize(1);
     }
   }
 
