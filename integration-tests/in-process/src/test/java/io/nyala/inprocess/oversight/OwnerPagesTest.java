@@ -17,15 +17,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What the pages of a table and of a tenant tell their owner, and nobody else. Sara administers the
  * tenant sales, in which Walt writes. Hana administers hr, whose names begin with "secret".
  */
+@ParameterizedClass(name = "with Ranger: {0}")
+@ValueSource(booleans = {false, true})
 final class OwnerPagesTest {
   private static final String PICTURE_DIRECTORY = System.getProperty("nyala.test.pictures", "");
   private static final String MARKUP = "<img src=x onerror=alert(1)>";
@@ -41,9 +46,11 @@ final class OwnerPagesTest {
 
   private static TenantCluster cluster;
 
-  @BeforeAll
-  static void start(@TempDir Path directory) throws Exception {
-    cluster = new TenantCluster(directory, TAG_POLICY);
+  @Parameter boolean withRanger;
+
+  @BeforeParameterizedClassInvocation
+  static void start(boolean withRanger, @TempDir Path directory) throws Exception {
+    cluster = new TenantCluster(directory, withRanger, TAG_POLICY);
     cluster.apply(
         """
         {'name': 'sales', 'databases': ['sales'], 'storage': '1MB',
@@ -87,7 +94,7 @@ final class OwnerPagesTest {
     cluster.usage.measureDueTenants();
   }
 
-  @AfterAll
+  @AfterParameterizedClassInvocation
   static void stop() throws Exception {
     cluster.close();
   }
@@ -186,6 +193,16 @@ final class OwnerPagesTest {
             "hana|sales/orders|1|0|1|1",
             "vera|sales/summary|1|0|0|0",
             "mallory|sales/orders|0|1|0|0");
+  }
+
+  @Test
+  void aReadThroughTheViewOfAnotherTenantNamesThatView() throws Exception {
+    cluster.rows("sara", "grant select on table sales.clicks to user hana with grant option");
+    cluster.rows("hana", "create view hr.lent as select s from sales.clicks");
+    cluster.rows("hana", "grant select on table hr.lent to user uma");
+    cluster.record("uma", "default", "select length(s) from hr.lent");
+    JsonNode uses = answer("sara", "audit/users?days=2&objects=sales/clicks").get("records");
+    assertThat(lines(uses, "user", "through", "reads")).contains("uma|the view hr.lent of hana|1");
   }
 
   @Test
