@@ -167,6 +167,33 @@ class PolicyGrantsTest {
   }
 
   @Test
+  void anImportedFilterWithAPatternAndScriptsRestrictsAndStaysEditable() {
+    String json =
+        """
+        {"service": "%s", "name": "imported", "policyType": 2,
+         "resources": {"database": {"values": ["hr"]}, "table": {"values": ["sta*"]}},
+         "rowFilterPolicyItems": [{"users": ["alice"], "accesses": [{"type": "select"}],
+           "conditions": [{"type": "_expression", "values": ["run()"]}],
+           "rowFilterInfo": {"filterExpr": "a = ${{1 + 1}}"}}]}"""
+            .formatted(SERVICE);
+    admin.policies().importAll(List.of(PolicyJson.read(json, RangerPolicy.class)), false, "root");
+    assertThat(mayGrant("staff")).isFalse();
+    assertThat(mayGrant("other")).isTrue();
+
+    long id = admin.policies().getByName(SERVICE, null, "imported").getId();
+    admin
+        .policies()
+        .update(PolicyJson.read(json.replace("alice", "ben"), RangerPolicy.class), id, "root");
+    assertThat(mayGrant("staff")).isTrue();
+    RangerPolicy changed =
+        PolicyJson.read(
+            json.replace("run", "go").replace("sta*", "s*").replace("1 +", "2 +"),
+            RangerPolicy.class);
+    assertThatThrownBy(() -> admin.policies().update(changed, id, "root"))
+        .hasMessageContainingAll("wildcards", "script engine", "macro");
+  }
+
+  @Test
   void aColumnIsHandedOnLikeItsTable() {
     Map<String, String> what = Map.of("database", "hr", "table", "staff", "column", "name");
     assertThat(grants.mayGrant(SERVICE, request("ben", "select", what), "alice")).isTrue();

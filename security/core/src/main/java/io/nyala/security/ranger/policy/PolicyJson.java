@@ -141,7 +141,7 @@ public final class PolicyJson {
   }
 
   /** Returns the conditions of a policy and of its items. */
-  static Stream<RangerPolicyItemCondition> allConditionsOf(RangerPolicy policy) {
+  public static Stream<RangerPolicyItemCondition> allConditionsOf(RangerPolicy policy) {
     return Stream.concat(
         TagMatch.orEmpty(policy.getConditions()).stream(),
         allItemsOf(policy).flatMap(item -> item.getConditions().stream()));

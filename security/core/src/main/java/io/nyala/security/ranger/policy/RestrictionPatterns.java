@@ -22,13 +22,17 @@ public final class RestrictionPatterns {
 
   /** Changes the service definition and the priorities of the policies in place. */
   public static void enableIn(PolicySet policies) {
-    RangerServiceDef service = policies.policies().getServiceDef();
-    Stream.of(service.getDataMaskDef().getResources(), service.getRowFilterDef().getResources())
-        .flatMap(List::stream)
-        .forEach(RestrictionPatterns::enableWildcards);
+    enableIn(policies.policies().getServiceDef());
     policies.resourcePolicies().stream()
         .filter(RestrictionPatterns::ranksLast)
         .forEach(policy -> policy.setPolicyPriority(PATTERN_PRIORITY));
+  }
+
+  /** Changes a service definition in place. */
+  public static void enableIn(RangerServiceDef service) {
+    Stream.of(service.getDataMaskDef().getResources(), service.getRowFilterDef().getResources())
+        .flatMap(List::stream)
+        .forEach(RestrictionPatterns::enableWildcards);
   }
 
   private static void enableWildcards(RangerResourceDef level) {

@@ -5,6 +5,7 @@ import io.nyala.security.admin.store.PolicyStore;
 import io.nyala.security.ranger.policy.DelegatedAdministration;
 import io.nyala.security.ranger.policy.GrantItems;
 import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.security.ranger.policy.RestrictionPatterns;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 import org.apache.ranger.plugin.model.RangerPolicyResourceSignature;
 import org.apache.ranger.plugin.model.RangerService;
+import org.apache.ranger.plugin.model.RangerServiceDef;
 import org.apache.ranger.plugin.model.RangerServiceTags;
 import org.apache.ranger.plugin.util.GrantRevokeRequest;
 import org.apache.ranger.plugin.util.ServiceDefUtil;
@@ -234,8 +236,10 @@ public final class PolicyGrants {
             .flatMap(name -> store.policies().listOfService(name).stream())
             .toList();
     tagPolicies.forEach(PolicyJson::fillAbsentLists);
+    RangerServiceDef hive = ServiceDefUtil.normalize(store.serviceDefinitions().getByName("hive"));
+    RestrictionPatterns.enableIn(hive);
     return new DelegatedAdministration(
-        ServiceDefUtil.normalize(store.serviceDefinitions().getByName("hive")),
+        hive,
         store.policies().listOfService(service).stream().filter(isRelevant).toList(),
         tagPolicies,
         tagPolicies.isEmpty()

@@ -127,31 +127,35 @@ public final class Policies {
   }
 
   public RangerPolicy create(RangerPolicy policy, String user) {
-    return transactions.write(connection -> create(connection, policy, user));
+    return transactions.write(connection -> create(connection, policy, user, false));
   }
 
-  private RangerPolicy create(Connection connection, RangerPolicy policy, String user)
+  private RangerPolicy create(
+      Connection connection, RangerPolicy policy, String user, boolean isImport)
       throws SQLException {
     // The signature of a disabled policy includes its GUID. Without one, all such policies collide.
     VersionedObjects.assignGuid(connection, Tables.POLICIES, policy);
     RangerService service =
-        validateAndFillDerivedFields(connection, policy, RangerValidator.Action.CREATE);
+        validateAndFillDerivedFields(
+            connection, policy, RangerValidator.Action.CREATE, isImport ? policy : null);
     versionedObjects.create(connection, Tables.POLICIES, policy, user);
     services.incrementPolicyVersion(connection, service, Change.created(policy));
     return policy;
   }
 
   public RangerPolicy update(RangerPolicy policy, long id, String user) {
-    return transactions.write(connection -> update(connection, policy, id, user));
+    return transactions.write(connection -> update(connection, policy, id, user, false));
   }
 
-  private RangerPolicy update(Connection connection, RangerPolicy policy, long id, String user)
+  private RangerPolicy update(
+      Connection connection, RangerPolicy policy, long id, String user, boolean isImport)
       throws SQLException {
     RangerPolicy old = getOrThrow(connection, id);
     policy.setId(id);
     policy.setGuid(old.getGuid());
     RangerService service =
-        validateAndFillDerivedFields(connection, policy, RangerValidator.Action.UPDATE);
+        validateAndFillDerivedFields(
+            connection, policy, RangerValidator.Action.UPDATE, isImport ? policy : old);
     versionedObjects.update(connection, Tables.POLICIES, policy, old, user);
     services.incrementPolicyVersion(connection, service, Change.updated(policy));
     return policy;
@@ -224,7 +228,7 @@ public final class Policies {
             try {
               ImportedPolicies.adapt(policy, components);
               makeRoomFor(connection, policy, initial, user);
-              createOrReplace(connection, policy, user);
+              createOrReplace(connection, policy, user, true);
             } catch (PolicyAdminException e) {
               if (e.status() != 400) {
                 throw e;
@@ -248,7 +252,7 @@ public final class Policies {
       if (ImportedPolicies.collides(imported, policy)) {
         RangerPolicy current = getOrThrow(connection, policy.getId());
         ImportedPolicies.respellResources(current);
-        update(connection, current, current.getId(), user);
+        update(connection, current, current.getId(), user, false);
       }
     }
   }
@@ -257,7 +261,8 @@ public final class Policies {
    * Replaces the policy with the same id, or else the policy with the same service, zone and name.
    * Creates the policy if neither exists.
    */
-  private void createOrReplace(Connection connection, RangerPolicy policy, String user)
+  private void createOrReplace(
+      Connection connection, RangerPolicy policy, String user, boolean isImport)
       throws SQLException {
     policy.setVersion(null);
     Long id = policy.getId();
@@ -270,9 +275,9 @@ public final class Policies {
               .orElse(null);
     }
     if (id == null) {
-      create(connection, policy, user);
+      create(connection, policy, user, isImport);
     } else {
-      update(connection, policy, id, user);
+      update(connection, policy, id, user, isImport);
     }
   }
 
@@ -289,13 +294,16 @@ public final class Policies {
       delete(connection, getOrThrow(connection, id), user);
     }
     for (RangerPolicy draft : drafts) {
-      createOrReplace(connection, draft, user);
+      createOrReplace(connection, draft, user, false);
     }
   }
 
   /** Validates a policy and fills in its derived fields. Returns the policy's service. */
   private RangerService validateAndFillDerivedFields(
-      Connection connection, RangerPolicy policy, RangerValidator.Action action)
+      Connection connection,
+      RangerPolicy policy,
+      RangerValidator.Action action,
+      @Nullable RangerPolicy tolerated)
       throws SQLException {
     if (policy.getPolicyType() == null) {
       policy.setPolicyType(RangerPolicy.POLICY_TYPE_ACCESS);
@@ -313,7 +321,11 @@ public final class Policies {
         definitions.findByName(connection, service.getType()).orElseThrow();
     List<String> roles =
         Tables.ROLES.listAll(connection).stream().map(RangerRole::getName).toList();
-    new PolicyValidation(definition, roles).validate(policy);
+    PolicyValidation validation = new PolicyValidation(definition, roles);
+    if (tolerated != null) {
+      validation.toleratePartsOf(tolerated);
+    }
+    validation.validate(policy);
     policy.setServiceType(service.getType());
     policy.setResourceSignature(new RangerPolicyResourceSignature(policy).getSignature());
     return service;

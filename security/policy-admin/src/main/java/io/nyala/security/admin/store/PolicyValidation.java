@@ -3,6 +3,7 @@ package io.nyala.security.admin.store;
 import io.nyala.security.ranger.policy.ConditionExpression;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicyMacros;
+import io.nyala.security.ranger.policy.PolicySet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -43,6 +44,7 @@ final class PolicyValidation {
   private final RangerServiceDefHelper serviceDefHelper;
   private final Set<String> knownRoles;
   private final List<String> errors = new ArrayList<>();
+  private final Set<Object> toleratedParts = new HashSet<>();
 
   /**
    * Creates the validation for one policy.
@@ -99,6 +101,17 @@ final class PolicyValidation {
           "The policy contains a null item, user, group, role, access or condition. Remove the"
               + " null from its list");
     }
+  }
+
+  /**
+   * Accepts the patterns, scripts and macros in SQL that an imported or stored policy has. A Ranger
+   * Admin allows them, and coordinators apply the patterns and fail closed for the others.
+   */
+  void toleratePartsOf(RangerPolicy policy) {
+    PolicyJson.fillAbsentLists(policy);
+    PolicyJson.allResourcesOf(policy).forEach(levels -> toleratedParts.addAll(levels.entrySet()));
+    PolicyJson.allConditionsOf(policy).forEach(toleratedParts::add);
+    PolicySet.expressionsOf(policy).filter(java.util.Objects::nonNull).forEach(toleratedParts::add);
   }
 
   /**
@@ -172,6 +185,7 @@ final class PolicyValidation {
     }
     boolean takesNamesLiterally = "false".equals(definition.getMatcherOptions().get("wildCard"));
     if (takesNamesLiterally
+        && !toleratedParts.contains(Map.entry(name, resource))
         && resource.getValues().stream().anyMatch(v -> v.contains("*") || v.contains("?"))) {
       errors.add(
           "resources." + name + ": the wildcards * and ? are not supported for this resource");
@@ -288,6 +302,7 @@ final class PolicyValidation {
     for (RangerPolicyItemCondition condition : conditions) {
       String type = condition.getType();
       if (ServiceDefUtil.IMPLICIT_CONDITION_EXPRESSION_NAME.equals(type)
+          && !toleratedParts.contains(condition)
           && ConditionExpression.parse(condition).isEmpty()) {
         errors.add(
             fieldPath
@@ -321,7 +336,7 @@ final class PolicyValidation {
       errors.add(
           "dataMaskPolicyItems: the mask type CUSTOM needs a mask expression in the field"
               + " valueExpr");
-    } else if (!PolicyMacros.hasOnlySupportedMacros(item.getDataMaskInfo().getValueExpr())) {
+    } else if (hasRefusedMacro(item.getDataMaskInfo().getValueExpr())) {
       errors.add("dataMaskPolicyItems: " + UNSUPPORTED_MACRO_MESSAGE);
     }
   }
@@ -333,9 +348,13 @@ final class PolicyValidation {
       errors.add(
           "rowFilterPolicyItems: a filterExpr is required."
               + " To show all rows, set it to an empty string");
-    } else if (!PolicyMacros.hasOnlySupportedMacros(filter)) {
+    } else if (hasRefusedMacro(filter)) {
       errors.add("rowFilterPolicyItems: " + UNSUPPORTED_MACRO_MESSAGE);
     }
+  }
+
+  private boolean hasRefusedMacro(@org.jspecify.annotations.Nullable String sql) {
+    return !PolicyMacros.hasOnlySupportedMacros(sql) && !toleratedParts.contains(sql);
   }
 
   private static boolean isBlank(@org.jspecify.annotations.Nullable String text) {

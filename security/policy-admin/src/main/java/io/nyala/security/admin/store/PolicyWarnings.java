@@ -1,8 +1,12 @@
 package io.nyala.security.admin.store;
 
+import io.nyala.security.ranger.policy.ConditionExpression;
 import io.nyala.security.ranger.policy.ConditionExpression.Input;
 import io.nyala.security.ranger.policy.PolicyConditions;
 import io.nyala.security.ranger.policy.PolicyHardening;
+import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.security.ranger.policy.PolicyMacros;
+import io.nyala.security.ranger.policy.PolicySet;
 import io.nyala.security.ranger.policy.PolicyValidity;
 import io.nyala.security.ranger.policy.TagMatch;
 import java.time.InstantSource;
@@ -165,6 +169,13 @@ public final class PolicyWarnings {
       warnings.add(
           "A condition reads attributes that this policy cannot know, so it grants nothing and"
               + " always restricts. Test groups or roles instead");
+    }
+    if (!PolicySet.expressionsOf(policy).allMatch(PolicyMacros::hasOnlySupportedMacros)
+        || PolicyJson.allConditionsOf(policy)
+            .filter(condition -> condition.getType().endsWith("expression"))
+            .anyMatch(condition -> ConditionExpression.parse(condition).isEmpty())) {
+      warnings.add(
+          "A condition or macro needs a script engine, so it grants nothing and always restricts. Use only the supported conditions and macros");
     }
     if (PolicyHardening.hasUnevaluableName(policy)) {
       warnings.add(
