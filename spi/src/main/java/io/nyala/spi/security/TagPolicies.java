@@ -17,6 +17,9 @@ import java.util.TreeSet;
  * a tag. Thread-safe. No method performs I/O.
  */
 public interface TagPolicies {
+  /** See {@link #tagsInPolicyStore}. */
+  String SOURCE_SEPARATOR = "\0";
+
   /** The implementation without tag-based policies, which denies and masks nothing. */
   TagPolicies NONE =
       new TagPolicies() {
@@ -63,7 +66,9 @@ public interface TagPolicies {
 
   /**
    * Returns the tags that the policy store has for a column: the tags of the column itself, of its
-   * table and of its database.
+   * table and of its database. If a policy reads the attributes of a tag, the tag's name is
+   * followed by {@link #SOURCE_SEPARATOR} and its source. Pass such a tag on to {@link #require},
+   * {@link #denies} or {@link #missingTags}, but store and show only its {@linkplain #nameOf name}.
    */
   Set<String> tagsInPolicyStore(ColumnObject column);
 
@@ -91,5 +96,10 @@ public interface TagPolicies {
     tags.addAll(
         tagsInPolicyStore(new ColumnObject(table.name().database(), table.name().table(), column)));
     return tags;
+  }
+
+  /** Returns a tag without its source. */
+  static String nameOf(String tag) {
+    return tag.split(SOURCE_SEPARATOR, 2)[0];
   }
 }

@@ -706,4 +706,79 @@ final class TenantLifeCycleTest {
       statement.discard();
     }
   }
+
+  @Test
+  void nobodyLeavesARoleThatTheConditionOfADenialTests() {
+    apply(file("tested", "'readers': {'users': ['bound']}"));
+    String json =
+        """
+        {"name": "by condition", "resources": {"database": {"values": ["tested"]},
+           "table": {"values": ["t"]}, "column": {"values": ["*"]}},
+         "denyPolicyItems": [{"users": ["bound"], "accesses": [{"type": "select"}],
+           "conditions": [{"type": "_expression", "values": ["IS_IN_ROLE('tested_readers')"]}]}]}
+        """;
+    RangerPolicy denial = PolicyJson.read(json, RangerPolicy.class);
+    if (!withRanger) {
+      assertThatThrownBy(() -> api("tested_boss").createPolicy(denial))
+          .hasMessageContaining("Only administrators may test roles");
+    }
+    api("admin").createPolicy(denial);
+    String before = policiesAndRoles();
+
+    assertThatThrownBy(() -> apply(file("tested", "")))
+        .hasMessageContaining("(by condition) tests");
+    assertThatThrownBy(() -> tenants.remove(ADMIN, "tested", false, false))
+        .hasMessageContaining("(by condition) tests");
+    assertThat(policiesAndRoles()).isEqualTo(before);
+    apply(file("tested", "'writers': {'users': ['bound']}"));
+    tenants.remove(ADMIN, "tested", true, false);
+  }
+
+  @Test
+  void dataWithAnExpiryIsSharedUntilItsDateAndNoCopyOutlivesIt() throws Exception {
+    if (withRanger) {
+      return; // The mock imports no tags.
+    }
+    apply(file("dated", ""));
+    run("dated_boss", "create table dated.source as select 1 x");
+    run("dated_boss", "create table dated.target (x int)");
+    policies.administer(
+        "POST",
+        "/policy",
+        """
+        {'service': 'nyala_hive_tags', 'name': 'EXPIRES_ON', 'resources': {'tag': {'values': ['EXPIRES_ON']}},
+         'denyPolicyItems': [{'groups': ['public'], 'accesses': [{'type': 'hive:select'}],
+                              'conditions': [{'type': 'accessed-after-expiry', 'values': ['yes']}]}]}""");
+    setExpiry("source", "2998/01/01");
+    setExpiry("target", "2999/01/01");
+
+    run("dated_boss", "create view dated.v as select x from dated.source");
+    run("dated_boss", "grant select on table dated.v to user viewer");
+    run("dated_boss", "grant select on database dated to user guest");
+    assertThat(run("guest", "select x from dated.source")).isEqualTo("[[1]]");
+    assertThat(run("viewer", "select x from dated.v")).isEqualTo("[[1]]");
+    for (String copy : List.of("insert into dated.target", "create table dated.copy as")) {
+      assertThat(ask("dated_boss", copy + " select x from dated.v").error())
+          .contains("The tag EXPIRES_ON cannot be copied");
+    }
+    run("dated_boss", "insert into dated.source select x from dated.target");
+
+    setExpiry("source", "2001/01/01");
+    assertDenied("guest", "select x from dated.source");
+    assertThat(ask("viewer", "select x from dated.v").error())
+        .contains("ACCESS_DENIED")
+        .doesNotContain("source");
+  }
+
+  private static void setExpiry(String table, String date) throws Exception {
+    policies.administer(
+        "PUT",
+        "/service/nyala_hive/tags",
+        """
+        {'op': 'add_or_update', 'tags': {'1': {'type': 'EXPIRES_ON', 'attributes': {'expiry_date': '%s'}}},
+         'serviceResources': [{'id': 1, 'resourceElements': {'database': {'values': ['dated']}, 'table': {'values': ['%s']}}}],
+         'resourceToTagIds': {'1': [1]}}"""
+            .formatted(date, table));
+    api("admin").awaitInForce();
+  }
 }

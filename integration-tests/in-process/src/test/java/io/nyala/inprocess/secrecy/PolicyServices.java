@@ -125,6 +125,15 @@ public final class PolicyServices implements AutoCloseable {
     }
   }
 
+  /** Sends a change as an administrator. Apostrophes stand for quotation marks. */
+  public void administer(String method, String path, String json) throws Exception {
+    try (KerberosLogin hue = login("hue")) {
+      HttpResponse<String> response =
+          send(hue, method, "/service/public/v2/api" + path, json.replace('\'', '"'));
+      assertThat(response.statusCode()).as(response.body()).isIn(200, 204);
+    }
+  }
+
   /** Sends a request to the policy admin. */
   HttpResponse<String> send(KerberosLogin login, String method, String path, String body)
       throws Exception {

@@ -2,6 +2,7 @@ package io.nyala.security.ranger;
 
 import io.nyala.security.audit.AuditLog;
 import io.nyala.security.ranger.DecisionCache.Decision;
+import io.nyala.security.ranger.policy.ConditionExpression.Input;
 import io.nyala.security.ranger.policy.PolicyConditions;
 import io.nyala.security.ranger.policy.TagMatch;
 import io.nyala.spi.catalog.TableTags;
@@ -22,8 +23,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.ranger.plugin.model.RangerPolicy;
+import org.apache.ranger.plugin.model.RangerTag;
 import org.apache.ranger.plugin.policyengine.RangerAccessResult;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,7 +60,7 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
                 false,
                 denyingPolicyId.get(),
                 policies.current().map(PolicyEngine::policySet).orElse(null),
-                "denied by a policy on the tag " + tag);
+                "denied by a policy on the tag " + TagPolicies.nameOf(tag));
         new DecisionAudit(audit, clock).record(context, List.of(verdict));
         throw RangerAccessControl.accessDeniedError(context.identity(), request);
       }
@@ -73,7 +78,8 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
    * treat that result as a denial.
    */
   private Optional<Long> findDenyingPolicy(
-      AccessContext context, AccessRequest request, String tag) {
+      AccessContext context, AccessRequest request, String tagWithSource) {
+    String tag = TagPolicies.nameOf(tagWithSource);
     Optional<PolicyEngine> engine = policies.current();
     if (engine.isEmpty()) {
       return Optional.of(UNKNOWN_POLICY_ID);
@@ -88,13 +94,30 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
           : Optional.empty();
     }
     Function<AccessRequest, Decision> decisions = engine.get().decisionsFor(context.identity());
+    // Only the source has the attributes, so it answers for the policies that apply there.
+    List<String> clearedZones =
+        sourceOf(tagWithSource).stream()
+            .filter(source -> engine.get().tagsOf(source).contains(tag))
+            .filter(
+                source ->
+                    Stream.of(false, request.isRequestedByOwner())
+                        .map(isOwner -> new AccessRequest(request.action(), source, isOwner))
+                        .map(decisions)
+                        .noneMatch(CatalogTagPolicies::isDenial))
+            .flatMap(source -> zonesOf(engine.get(), source))
+            .toList();
     return zonesOf(engine.get(), request.object())
+        .filter(zone -> !clearedZones.contains(zone))
         .map(zone -> ArtificialTagTables.columnWithTag(zone, tag, "any"))
         .map(column -> new AccessRequest(request.action(), column, request.isRequestedByOwner()))
         .map(decisions)
-        .filter(decision -> !decision.allowed() && decision.policyId() > 0)
+        .filter(CatalogTagPolicies::isDenial)
         .map(Decision::policyId)
         .findFirst();
+  }
+
+  private static boolean isDenial(Decision decision) {
+    return !decision.allowed() && decision.policyId() > 0;
   }
 
   /** Returns the zones whose tag policies apply: the object's zone, and then no zone. */
@@ -173,33 +196,83 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
   /** Returns the tags that a column has in Ranger's tag store, as opposed to the catalog. */
   @Override
   public Set<String> tagsInPolicyStore(ColumnObject column) {
-    return policies.current().map(engine -> engine.tagsOf(column)).orElse(Set.of());
+    return policies.current().stream()
+        .flatMap(
+            engine -> engine.tagsOf(column).stream().map(tag -> withSource(engine, column, tag)))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static String withSource(PolicyEngine engine, ColumnObject column, String tag) {
+    return policiesOf(engine, column, tag)
+            .anyMatch(policy -> PolicyConditions.reads(policy, Input.TAG_ATTRIBUTES))
+        ? String.join(SOURCE_SEPARATOR, tag, column.database(), column.table(), column.column())
+        : tag;
+  }
+
+  private static Optional<ColumnObject> sourceOf(String tag) {
+    return Optional.of(tag.split(SOURCE_SEPARATOR, 4))
+        .filter(parts -> parts.length == 4)
+        .map(parts -> new ColumnObject(parts[1], parts[2], parts[3]));
   }
 
   /** Refuses to copy a tag such as {@code EXPIRES_ON}, which would deny the target to all users. */
   @Override
   public Set<String> missingTags(
       Set<String> requiredTags, ColumnObject column, TableTags catalogTags) {
-    Set<String> missing = TagPolicies.super.missingTags(requiredTags, column, catalogTags);
+    Set<String> missing =
+        requiredTags.stream()
+            .filter(
+                tag ->
+                    !catalogTags
+                        .effectiveTagsOfColumn(column.column())
+                        .contains(TagPolicies.nameOf(tag)))
+            .filter(tag -> !hasImportedTag(column, tag))
+            .map(TagPolicies::nameOf)
+            .collect(Collectors.toCollection(TreeSet::new));
     for (String tag : missing) {
       if (policies.current().filter(engine -> needsAttributes(engine, column, tag)).isPresent()) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
-            "The tag %s cannot be copied to %s.%s, because a policy needs the tag's attributes. Ask an administrator of policies to import the tag for the target first"
+            "The tag %s cannot be copied to %s.%s, because a policy needs the tag's attributes. Ask an administrator of policies to import the tag for the target first, with the same attributes"
                 .formatted(tag, column.database(), column.table()));
       }
     }
     return missing;
   }
 
+  /** Returns whether a column has a tag, with attributes that protect it as well as the source. */
+  private boolean hasImportedTag(ColumnObject column, String tag) {
+    List<Map<String, String>> present = attributesOf(column, tag);
+    return !present.isEmpty()
+        && sourceOf(tag).stream()
+            .flatMap(source -> attributesOf(source, tag).stream())
+            .allMatch(
+                required ->
+                    present.stream().anyMatch(each -> PolicyConditions.isAsStrict(each, required)));
+  }
+
+  private List<Map<String, String>> attributesOf(ColumnObject column, String tag) {
+    Map<String, String> names =
+        Map.of("database", column.database(), "table", column.table(), "column", column.column());
+    return policies.current().map(engine -> engine.policySet().tags()).stream()
+        .flatMap(stored -> TagMatch.instancesOf(names, stored).stream())
+        .filter(each -> TagPolicies.nameOf(tag).equals(each.getType()))
+        .map(RangerTag::getAttributes)
+        .toList();
+  }
+
   private static boolean needsAttributes(PolicyEngine engine, ColumnObject column, String tag) {
+    return policiesOf(engine, column, tag).anyMatch(PolicyConditions::deniesAllWithoutAttributes);
+  }
+
+  private static Stream<RangerPolicy> policiesOf(
+      PolicyEngine engine, ColumnObject column, String tag) {
     return Stream.ofNullable(engine.policySet().policies().getTagPolicies())
-        .flatMap(service -> service.getPolicies().stream())
+        .flatMap(service -> TagMatch.orEmpty(service.getPolicies()).stream())
         .filter(policy -> policy.getIsEnabled() && TagMatch.appliesToAnyTag(policy, Set.of(tag)))
         .filter(
             policy ->
                 zonesOf(engine, column)
-                    .anyMatch(Objects.toString(policy.getZoneName(), "")::equals))
-        .anyMatch(PolicyConditions::deniesAllWithoutAttributes);
+                    .anyMatch(Objects.toString(policy.getZoneName(), "")::equals));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.security.ranger.policy.ConditionExpression;
+import io.nyala.security.ranger.policy.PolicyConditions;
 import io.nyala.security.ranger.policy.PolicySet;
 import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.security.AccessAction;
@@ -132,8 +133,11 @@ final class PolicyConditionsTest {
     assertThat(engine.partlyEvaluablePolicyIds()).isEmpty();
     assertThat(control.isAllowed(CONTEXT, select("first"))).isTrue();
     assertThat(control.isAllowed(CONTEXT, select("second"))).isFalse();
+    Set<String> inherited = control.tagPolicies().tagsInPolicyStore(column("first"));
+    assertThat(control.tagPolicies().denies(CONTEXT, select("view"), inherited)).isFalse();
     long version = control.policyVersion();
     now = EXPIRY;
+    assertThat(control.tagPolicies().denies(CONTEXT, select("view"), inherited)).isTrue();
     assertThat(control.isAllowed(CONTEXT, select("first"))).isFalse();
     assertThat(control.isAllowed(CONTEXT, select("untagged"))).isTrue();
     assertThat(control.policyVersion()).isNotEqualTo(version);
@@ -158,6 +162,22 @@ final class PolicyConditionsTest {
     assertThat(control.tagPolicies().missingTags(tags, column("twin"), none)).isEmpty();
     assertThatThrownBy(() -> control.tagPolicies().missingTags(tags, column("copy"), none))
         .hasMessageContaining("The tag EXPIRES_ON cannot be copied to d.copy");
+  }
+
+  @Test
+  void leavingARoleMattersOnlyIfItCanShowMore() {
+    assertThat(tablesOpenedByLeaving("!(IS_IN_ANY_GROUP && !IS_IN_ROLE('readers'))"))
+        .containsExactly("denied", "excepted", "t", "t");
+    assertThat(tablesOpenedByLeaving("IS_NOT_IN_ANY_ROLE"))
+        .containsExactly("granted", "pardoned", "whole");
+    assertThat(tablesOpenedByLeaving("IS_IN_ROLE('chiefs')")).isEmpty();
+  }
+
+  private static List<String> tablesOpenedByLeaving(String script) {
+    return everyKindOfItem(script).allPolicies().stream()
+        .filter(policy -> PolicyConditions.restrictsRoles(policy, Set.of("readers")))
+        .map(policy -> policy.getResources().get("table").getValues().get(0))
+        .toList();
   }
 
   @Test

@@ -29,6 +29,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject.TableObject;
+import io.nyala.spi.security.TagPolicies;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.WrittenFile;
@@ -57,6 +58,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 
 /**
@@ -346,7 +349,9 @@ final class TableExport implements CompiledStatement {
     Map<String, Set<String>> tags = new HashMap<>();
     for (Column column : table.allColumns()) {
       Set<String> ofColumn =
-          context.accessControl().tagPolicies().tagsOfColumn(table, column.name());
+          context.accessControl().tagPolicies().tagsOfColumn(table, column.name()).stream()
+              .map(TagPolicies::nameOf)
+              .collect(Collectors.toCollection(TreeSet::new));
       if (!ofColumn.isEmpty()) {
         tags.put(column.name(), ofColumn);
       }

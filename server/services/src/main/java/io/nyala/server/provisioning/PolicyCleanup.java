@@ -69,10 +69,6 @@ record PolicyCleanup(
     Set<String> own = roles.names();
     List<Map.Entry<RangerRole, Set<String>>> implied = roles.withImpliedRoles();
     for (RangerPolicy policy : policies) {
-      if (implied.stream()
-          .anyMatch(role -> PolicyConditions.restrictsRoles(policy, role.getValue()))) {
-        plan.warn(TenantRoles.conditionWarning(policy));
-      }
       boolean isOnDatabases = isOfService(policy) && PolicyInspection.namesAny(policy, databases);
       if (!isOnDatabases
           && PolicyJson.allItemsOf(policy)
@@ -81,6 +77,7 @@ record PolicyCleanup(
                       implied.stream()
                           .anyMatch(
                               role -> !Collections.disjoint(item.getRoles(), role.getValue())))) {
+        requireNoConditionOnRoles(policy, implied);
         continue;
       }
       RangerPolicy changed = PolicyInspection.copy(policy);
@@ -100,6 +97,7 @@ record PolicyCleanup(
           PolicyInspection.withoutRoles(changed.getDataMaskPolicyItems(), own));
       changed.setRowFilterPolicyItems(
           PolicyInspection.withoutRoles(changed.getRowFilterPolicyItems(), own));
+      requireNoConditionOnRoles(changed, implied);
       planChange(policy, changed);
       if (namesMembers && !isEmpty(changed)) {
         plan.warn(
@@ -108,6 +106,19 @@ record PolicyCleanup(
       } else if (isOnDatabases) {
         warnOfRemains(changed);
       }
+    }
+  }
+
+  /** Even a condition that only grants would keep the policy admin from deleting its role. */
+  private static void requireNoConditionOnRoles(
+      RangerPolicy policy, List<Map.Entry<RangerRole, Set<String>>> implied) {
+    if (!isEmpty(policy)
+        && implied.stream()
+            .anyMatch(
+                role ->
+                    PolicyConditions.namesRole(policy, role.getKey().getName())
+                        || PolicyConditions.restrictsRoles(policy, role.getValue()))) {
+      throw TenantRoles.conditionError(policy);
     }
   }
 

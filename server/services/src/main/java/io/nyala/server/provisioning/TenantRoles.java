@@ -6,6 +6,8 @@ import io.nyala.security.ranger.RoleMembership;
 import io.nyala.security.ranger.client.PublicApiClient;
 import io.nyala.security.ranger.policy.LeavingMembers;
 import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.tenant.TenantRole;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -95,7 +97,7 @@ record TenantRoles(String tenant, PublicApiClient client, List<RangerRole> all) 
         .forEach(policies::add);
     for (RangerPolicy policy : policies) {
       if (leaving.mayEscapeConditionOf(policy)) {
-        plan.warn(conditionWarning(policy));
+        throw conditionError(policy);
       }
       String names = String.join(", ", leaving.keepRestrictedBy(policy));
       if (!names.isEmpty()) {
@@ -213,8 +215,12 @@ record TenantRoles(String tenant, PublicApiClient client, List<RangerRole> all) 
     return found;
   }
 
-  static String conditionWarning(RangerPolicy policy) {
-    return PolicyInspection.label(policy)
-        + " tests a role in a condition, and may stop restricting former members. Change that policy first";
+  /** A former member cannot be added to a condition by name. */
+  static NyalaException conditionError(RangerPolicy policy) {
+    return new NyalaException(
+        ErrorCode.NOT_SUPPORTED,
+        "Members cannot leave their role, because "
+            + PolicyInspection.label(policy)
+            + " tests it in a condition. Name the role in the policy's items instead, and repeat the command.");
   }
 }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
@@ -42,13 +43,15 @@ public final class ConditionExpression {
     TAG_ATTRIBUTES
   }
 
+  /** The role is empty in a test for any role. */
+  private record RoleTest(Optional<String> role, boolean isNegated) {}
+
   private final Deque<String> tokens = new ArrayDeque<>();
   private final Set<Input> inputs = EnumSet.noneOf(Input.class);
-  private final Set<String> roles = new HashSet<>();
+  private final Set<RoleTest> roleTests = new HashSet<>();
   private final Set<String> dateAttributes = new HashSet<>();
   private final Predicate<ConditionInputs> predicate;
-  private boolean readsAllRoles;
-  private boolean hasNegation;
+  private boolean isInNegation;
 
   private ConditionExpression(String script) {
     TOKEN.matcher(script).results().limit(MAX_TOKENS + 1).forEach(each -> tokens.add(each.group()));
@@ -82,7 +85,7 @@ public final class ConditionExpression {
 
   /** Returns the plain expressions among the conditions. */
   static Stream<ConditionExpression> parseAll(Stream<RangerPolicyItemCondition> conditions) {
-    return conditions.flatMap(condition -> parse(condition).stream());
+    return conditions.filter(Objects::nonNull).flatMap(condition -> parse(condition).stream());
   }
 
   /** Returns the plain expressions of a policy and its items. */
@@ -99,16 +102,14 @@ public final class ConditionExpression {
   }
 
   boolean namesRole(String role) {
-    return roles.contains(role);
+    return roleTests.stream().anyMatch(test -> test.role().equals(Optional.of(role)));
   }
 
-  boolean readsRole(String role) {
-    return readsAllRoles || namesRole(role);
-  }
-
-  /** Returns false if losing a role can never make the expression true. */
-  boolean hasNegation() {
-    return hasNegation;
+  /** Returns whether the loss of some roles could change the expression to the given result. */
+  boolean mayTurn(boolean result, Set<String> lostRoles) {
+    return roleTests.stream()
+        .filter(test -> test.isNegated() == result)
+        .anyMatch(test -> test.role().map(lostRoles::contains).orElse(!lostRoles.isEmpty()));
   }
 
   /** Returns the attributes of tags that are compared with the current time. */
@@ -132,7 +133,7 @@ public final class ConditionExpression {
   private Predicate<ConditionInputs> parseTest(boolean allowsComparison) {
     String token = next();
     return switch (token) {
-      case "!" -> negate(parseTest(false));
+      case "!" -> negate(() -> parseTest(false));
       case "(" -> {
         Predicate<ConditionInputs> inner = parseDisjunction();
         require(accept(")"));
@@ -146,11 +147,11 @@ public final class ConditionExpression {
       case "IS_NOT_IN_ANY_GROUP" -> request -> request.groups().isEmpty();
       case "IS_IN_ROLE", "ctx.isInRole" -> {
         String role = parseArgument(Input.ROLES);
-        roles.add(role);
+        roleTests.add(new RoleTest(Optional.of(role), isInNegation));
         yield request -> request.roles().contains(role);
       }
       case "IS_IN_ANY_ROLE" -> hasAnyRole();
-      case "IS_NOT_IN_ANY_ROLE" -> negate(hasAnyRole());
+      case "IS_NOT_IN_ANY_ROLE" -> negate(this::hasAnyRole);
       case "HAS_USER_ATTR" -> {
         String name = parseArgument(Input.USER_ATTRIBUTES);
         yield request -> request.userAttribute(name).isPresent();
@@ -172,14 +173,16 @@ public final class ConditionExpression {
     };
   }
 
-  private Predicate<ConditionInputs> negate(Predicate<ConditionInputs> test) {
-    hasNegation = true;
+  private Predicate<ConditionInputs> negate(Supplier<Predicate<ConditionInputs>> parser) {
+    isInNegation = !isInNegation;
+    Predicate<ConditionInputs> test = parser.get();
+    isInNegation = !isInNegation;
     return test.negate();
   }
 
   private Predicate<ConditionInputs> hasAnyRole() {
     inputs.add(Input.ROLES);
-    readsAllRoles = true;
+    roleTests.add(new RoleTest(Optional.empty(), isInNegation));
     // A request without active roles carries one blank name.
     return request -> !request.roles().stream().allMatch(String::isBlank);
   }

@@ -369,7 +369,9 @@ public final class DelegatedAdministration {
               !RangerPolicy.MASK_TYPE_NONE.equals(
                   withoutHivePrefix(item.getDataMaskInfo().getDataMaskType())));
     }
-    if (policy.getDenyPolicyItems().stream().anyMatch(grantor::mightBeCoveredBy)
+    if (policy.getDenyPolicyItems().stream()
+            .filter(item -> !PolicyConditions.expiresForAll(policy, item))
+            .anyMatch(grantor::mightBeCoveredBy)
         || policy.getAllowExceptions().stream().anyMatch(grantor::mightBeCoveredBy)) {
       return true;
     }

@@ -2,8 +2,12 @@ package io.nyala.security.ranger.policy;
 
 import io.nyala.security.ranger.policy.ConditionExpression.Input;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
@@ -27,12 +31,29 @@ public final class PolicyConditions {
 
   /** Returns whether a condition could show more to a user who leaves one of the roles. */
   public static boolean restrictsRoles(RangerPolicy policy, Set<String> roles) {
-    boolean onlyGrants =
-        PolicyJson.allItemsOf(policy).count() == policy.getPolicyItems().size()
-            && !Boolean.TRUE.equals(policy.getIsDenyAllElse());
-    return ConditionExpression.allOf(policy)
-        .filter(each -> !onlyGrants || each.hasNegation())
-        .anyMatch(each -> roles.stream().anyMatch(each::readsRole));
+    if (!reads(policy, Input.ROLES)) {
+      return false;
+    }
+    List<RangerPolicyItem> restricting = LeavingMembers.restrictingItemsOf(policy);
+    List<RangerPolicyItem> permitting = new ArrayList<>(PolicyJson.allItemsOf(policy).toList());
+    restricting.forEach(permitting::remove);
+    // A filter or mask that begins to apply takes the place of the later ones.
+    Stream.of(policy.getRowFilterPolicyItems(), policy.getDataMaskPolicyItems())
+        .filter(items -> !items.isEmpty())
+        .forEach(items -> permitting.addAll(items.subList(0, items.size() - 1)));
+    if (Boolean.TRUE.equals(policy.getIsDenyAllElse())) {
+      restricting.add(new RangerPolicyItem());
+    }
+    return conditionsOf(policy, restricting).anyMatch(each -> each.mayTurn(false, roles))
+        || conditionsOf(policy, permitting).anyMatch(each -> each.mayTurn(true, roles));
+  }
+
+  private static Stream<ConditionExpression> conditionsOf(
+      RangerPolicy policy, List<RangerPolicyItem> items) {
+    return ConditionExpression.parseAll(
+        items.stream()
+            .flatMap(item -> Stream.of(item.getConditions(), policy.getConditions()))
+            .flatMap(conditions -> TagMatch.orEmpty(conditions).stream()));
   }
 
   /** Returns false if a user's name, groups and roles alone make one of the conditions false. */
@@ -66,6 +87,30 @@ public final class PolicyConditions {
   private static boolean coversSelect(RangerPolicyItem item) {
     return item.getAccesses().stream()
         .anyMatch(access -> access.getType().matches("(hive:)?(select|all)"));
+  }
+
+  /** Returns whether the attributes of two tags are equal, or the target's only expires earlier. */
+  public static boolean isAsStrict(Map<String, String> target, Map<String, String> source) {
+    Map<String, String> ofTarget = new HashMap<>(target);
+    Map<String, String> ofSource = new HashMap<>(source);
+    return !removeExpiry(ofTarget).isAfter(removeExpiry(ofSource)) && ofTarget.equals(ofSource);
+  }
+
+  /** Leaves an invalid date in the map. */
+  private static Instant removeExpiry(Map<String, String> attributes) {
+    Optional<Instant> date =
+        Optional.ofNullable(attributes.get("expiry_date")).flatMap(ConditionInputs::parseDate);
+    date.ifPresent(valid -> attributes.remove("expiry_date"));
+    return date.orElse(Instant.MIN);
+  }
+
+  /** Returns whether a denial is an expiry for all users, which no grantee escapes. */
+  static boolean expiresForAll(RangerPolicy policy, RangerPolicyItem denial) {
+    return policy.getDenyExceptions().isEmpty()
+        && policy.getConditions().isEmpty()
+        && denial.getGroups().contains(RangerPolicyEngine.GROUP_PUBLIC)
+        && denial.getConditions().size() == 1
+        && ConditionExpression.EXPIRY_TYPE.equals(denial.getConditions().get(0).getType());
   }
 
   /** Returns the moments at which a condition on a tag's date changes its result. */

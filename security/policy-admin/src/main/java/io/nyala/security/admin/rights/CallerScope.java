@@ -1,9 +1,12 @@
 package io.nyala.security.admin.rights;
 
+import io.nyala.security.admin.store.PolicyAdminException;
 import io.nyala.security.admin.store.PolicyStore;
 import io.nyala.security.admin.store.ServiceZones;
+import io.nyala.security.ranger.policy.ConditionExpression;
 import io.nyala.security.ranger.policy.DelegatedAdministration;
 import io.nyala.security.ranger.policy.DelegatedAuthors;
+import io.nyala.security.ranger.policy.PolicyConditions;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.TagMatch;
 import io.nyala.spi.catalog.SystemDatabase;
@@ -194,6 +197,11 @@ public final class CallerScope {
   /** Marks a policy that the caller writes as a delegated administrator, and unmarks any other. */
   public void setAuthorOf(RangerPolicy policy) {
     boolean isDelegated = !isAdministrator && !zonePermissions.mayWrite(policy);
+    // Such a condition would keep other tenants from removing their members.
+    if (isDelegated && PolicyConditions.reads(policy, ConditionExpression.Input.ROLES)) {
+      throw PolicyAdminException.invalidRequest(
+          "Only administrators may test roles in conditions. Name the role in an item instead");
+    }
     DelegatedAuthors.setAuthor(policy, Optional.of(user).filter(name -> isDelegated));
   }
 
