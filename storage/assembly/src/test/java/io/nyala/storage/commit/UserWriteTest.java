@@ -47,6 +47,7 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileUtil;
+import org.apache.hadoop.security.UserGroupInformation;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -776,5 +777,18 @@ class UserWriteTest {
                 new HdfsBatchSinkFactory(StorageFixture.hadoop(), settings(), Runnable::run)
                     .actingAs(decision))
         .hasMessageContaining("hive.server2.enable.doAs");
+  }
+
+  @Test
+  void overwriteNeedsNoAccessByTheService() throws IOException {
+    create("ann", List.of());
+    insert(storage, "ann", false, List.of(List.of(1L)));
+    List<Path> replaced = files("ann");
+    GuardedFiles.forbid(
+        UserGroupInformation.getCurrentUser().getShortUserName(), warehouse.resolve("t"));
+
+    insert(storage, "ann", true, List.of(List.of(2L)));
+
+    assertThat(files("ann")).hasSize(1).doesNotContainAnyElementsOf(replaced);
   }
 }
