@@ -91,6 +91,7 @@ final class OwnerPagesTest {
     cluster.record("hana", "hr", "describe sales.orders");
     cluster.record("vera", "default", "select * from sales.summary");
     cluster.record("mallory", "default", "select * from sales.orders");
+    cluster.record("web-app", "default", "select * from sales.orders");
     cluster.usage.measureDueTenants();
   }
 
@@ -192,7 +193,8 @@ final class OwnerPagesTest {
         .contains(
             "hana|sales/orders|1|0|1|1",
             "vera|sales/summary|1|0|0|0",
-            "mallory|sales/orders|0|1|0|0");
+            "mallory|sales/orders|0|1|0|0",
+            "web-app|sales/orders|0|1|0|0");
   }
 
   @Test

@@ -86,6 +86,7 @@ public final class AccessListing {
         }
       }
     }
+    rows.addAll(ofSuperUsers(name));
     rows.addAll(ofTags(object, new TableTags(table.parameters()).all()));
     return rows.stream().distinct().toList();
   }
@@ -110,8 +111,31 @@ public final class AccessListing {
         }
       }
     }
+    rows.addAll(ofSuperUsers("*"));
     rows.addAll(ofTags(object, Set.of()));
     return rows.stream().distinct().toList();
+  }
+
+  /** Returns the users and groups that a Ranger service lets in without a policy. */
+  private List<ListedAccess> ofSuperUsers(String tables) {
+    Map<String, String> settings = policySet.policies().getServiceConfig();
+    if (settings == null || SystemDatabasePolicies.isSystemObject(new DatabaseObject(database))) {
+      return List.of();
+    }
+    List<String> notes = List.of("super user in Ranger, restricted only by tags in properties");
+    List<ListedAccess> rows = new ArrayList<>();
+    for (Grantee.Kind kind : List.of(Grantee.Kind.USER, Grantee.Kind.GROUP)) {
+      String key = "ranger.plugin.super." + (kind == Grantee.Kind.USER ? "users" : "groups");
+      for (String name : Objects.toString(settings.get(key), "").split(",")) {
+        if (!name.isBlank()) {
+          Grantee member = new Grantee(kind, name.strip());
+          rows.add(
+              new ListedAccess(
+                  database, tables, "*", member, Effect.GRANT, "ALL", false, -1, notes));
+        }
+      }
+    }
+    return rows;
   }
 
   private List<ListedAccess> ofTags(SecurableObject object, Set<String> tagsInProperties) {

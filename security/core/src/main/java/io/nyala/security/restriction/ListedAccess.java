@@ -9,6 +9,7 @@ import java.util.List;
  * @param tables names or patterns; empty for a policy on tags
  * @param columns names or patterns; empty for a row filter, and for a policy on tags
  * @param detail the privileges, the mask or the filter's condition
+ * @param policyId -1 for a super user
  * @param notes everything else that decides whether the item applies
  */
 public record ListedAccess(

@@ -70,7 +70,7 @@ function ruleTables({rules, ruleCount, notes}, shown) {
     memberText(rule),
     [objectOf(rule, shown), rule.columns !== '' && rule.columns !== '*' && ` (${rule.columns})`],
     [effectOf(rule), rule.notes.length > 0 && quiet(rule.notes.join(', '))],
-    String(rule.policyId),
+    rule.policyId < 0 ? 'none' : String(rule.policyId),
   ];
   const grants = rules.filter(rule => rule.effect === 'GRANT').map(row);
   const restrictions = rules.filter(rule => rule.effect !== 'GRANT').map(row);

@@ -88,13 +88,13 @@ public record AuditRoutes(MonitoringAccess access, WebStatements statements, Ins
         FROM (
           SELECT requser, substring_index(`resource`, '/', 2) AS `object`, max(evttime) AS latest,
             max(regexp_extract(reason, ' through (the view .*)', 1)) AS `through`,
-            max(if(`access` = 'SELECT' AND reason NOT LIKE '%% applies', 1, 0)) AS is_read,
+            max(if(`access` = 'SELECT' AND reason NOT IN ('mask applies', 'row filter applies'), 1, 0)) AS is_read,
             max(if(`access` = 'UPDATE', 1, 0)) AS is_write, 1 - min(`result`) AS is_denied,
             max(if(reason = 'mask applies', 1, 0)) AS is_masked,
             max(if(reason = 'row filter applies', 1, 0)) AS is_filtered
           FROM sys.audit
           WHERE `day` >= DATE '%s' AND restype IN ('@table', '@column')
-            AND `access` IN ('SELECT', 'UPDATE') AND queryid NOT LIKE '%s%%' AND %s
+            AND `access` IN ('SELECT', 'UPDATE') AND queryid NOT RLIKE '^%s[0-9a-f-]+$' AND %s
           GROUP BY requser, substring_index(`resource`, '/', 2), queryid) per_statement
         WHERE is_read + is_write > 0
         GROUP BY requser, `object`, `through` ORDER BY `time` DESC"""
