@@ -5,11 +5,11 @@ import java.util.Collection;
 import java.util.List;
 
 /** A difference between the site and the model. */
-final class BrokenPromise extends Exception {
+public final class BrokenPromise extends Exception {
   /** Names the check that has failed. Shrinking keeps only histories that fail the same check. */
   final String check;
 
-  BrokenPromise(String check, String details) {
+  public BrokenPromise(String check, String details) {
     super(check + ": " + details);
     this.check = check;
   }

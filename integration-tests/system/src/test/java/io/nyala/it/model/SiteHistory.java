@@ -22,7 +22,7 @@ import org.apache.hadoop.security.UserGroupInformation;
  *   <li>Two statements at the same time act as if one had run after the other.
  * </ul>
  */
-final class SiteHistory {
+final class SiteHistory implements HistoryRunner.History<SiteModel, SiteStep> {
   /** The manual promises that changes of other engines are visible after one second. */
   private static final long FRESHNESS_MILLIS = 1100;
 
@@ -31,9 +31,7 @@ final class SiteHistory {
 
   private record Attempt(ExpectedChange change, SiteSession.Reply reply) {}
 
-  /** The statements so far, with errors and the work of other programs as comments. */
-  final List<String> script = new ArrayList<>();
-
+  private final List<String> script = new ArrayList<>();
   private final SiteTotals totals;
   private final SiteFiles files;
   private final SiteMetastore metastore;
@@ -54,11 +52,18 @@ final class SiteHistory {
     files.createDirectory(new Path(site.home()));
   }
 
-  SiteModel model() {
+  @Override
+  public List<String> script() {
+    return script;
+  }
+
+  @Override
+  public SiteModel model() {
     return site;
   }
 
-  void run(SiteStep step) throws Exception {
+  @Override
+  public void run(SiteStep step) throws Exception {
     List<ExpectedChange> changes =
         step.moves().stream()
             .filter(move -> step.moves().size() == 1 || SiteGenerator.canRace(move, site))
@@ -248,7 +253,8 @@ final class SiteHistory {
   }
 
   /** Compares the whole catalog. A step reads only the definitions that its statements name. */
-  void finish() throws Exception {
+  @Override
+  public void finish() throws Exception {
     site = site.copy();
     Set<String> names = metastore.tables(site.prefix);
     names.addAll(site.tables.keySet());
@@ -257,7 +263,8 @@ final class SiteHistory {
   }
 
   /** Removes the history's databases and directories, in whatever state they are. */
-  void cleanUp() throws Exception {
+  @Override
+  public void cleanUp() throws Exception {
     try (metastore;
         session;
         rivalSession) {
