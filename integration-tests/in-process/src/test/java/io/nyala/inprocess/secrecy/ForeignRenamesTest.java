@@ -131,6 +131,21 @@ final class ForeignRenamesTest {
   }
 
   @Test
+  void aRenameInAViewOfConstantsOpensNoRows() {
+    create("events", "");
+    lab.run(
+        "admin",
+        "create view codes as select 'other' b",
+        "create row filter on events to user sam using (b in (select b from codes))");
+    assertThat(read("events")).isEqualTo("[]");
+    lab.run("admin", "alter view codes as select 'other' c");
+    assertThat(lab.ask("sam", "select * from events").error()).contains("cannot be evaluated");
+    lab.run(
+        "admin", "create or replace row filter on events to user sam using ('open' in (select a))");
+    assertThat(read("events")).contains("secret");
+  }
+
+  @Test
   void aRenameInALookupTableOpensNoRows() {
     create("facts", "");
     lab.run("admin", "create table allowed as select 'other' b");

@@ -1,14 +1,15 @@
 package io.nyala.planner.analyzer.table;
 
 import io.nyala.planner.analyzer.scope.SemanticErrors;
-import io.nyala.planner.logical.SecureScan;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.util.List;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Aggregate;
+import org.apache.calcite.rel.core.Filter;
 import org.apache.calcite.rel.core.Project;
+import org.apache.calcite.rel.logical.LogicalValues;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexShuttle;
@@ -29,7 +30,7 @@ final class CapturedNames extends RexShuttle {
           rel instanceof Project || rel instanceof Aggregate;
           rel = rel.getInput(0)) {
         if (rel instanceof Project project
-            && readsTable(project)
+            && hasFromClause(project.getInput())
             && project.getProjects().stream().anyMatch(CapturedNames::readsOnlyOuterRow)) {
           throw refusal();
         }
@@ -55,9 +56,11 @@ final class CapturedNames extends RexShuttle {
     rel.getInputs().forEach(this::visitTree);
   }
 
-  private static boolean readsTable(RelNode rel) {
-    return rel instanceof SecureScan
-        || rel.getInputs().stream().anyMatch(CapturedNames::readsTable);
+  /** A SELECT without FROM reads one fixed row. A view of constants has a projection above it. */
+  private static boolean hasFromClause(RelNode input) {
+    return input instanceof Filter
+        ? hasFromClause(input.getInput(0))
+        : !input.deepEquals(LogicalValues.createOneRow(input.getCluster()));
   }
 
   private static boolean readsOnlyOuterRow(RexNode value) {
