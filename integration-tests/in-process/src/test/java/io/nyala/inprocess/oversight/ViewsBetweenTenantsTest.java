@@ -194,6 +194,14 @@ final class ViewsBetweenTenantsTest {
   }
 
   @Test
+  void storedRowsDoNotOutlastTheirTable() {
+    run("ann", SHARE);
+    createViews();
+    run("ann", MASK, "drop table a.source#");
+    assertDenied("bob", "b.m#", "b.on_m#");
+  }
+
+  @Test
   void theAuthorCannotBeForged() {
     run("ann", SHARE);
     run("admin", "create view b.old# as select s from a.source# where id = 1");

@@ -67,7 +67,9 @@ public record ViewShares(AccessControl control, AccessContext reader) {
             reader.identity().user(),
             HiveErrors.missingPrivilegeText("SELECT", named.database() + "/" + named.table())
                 + ": the view reads a table outside its tenant that is not shared with this user. Ask the table's owner for SELECT"
-                + (read.isStored() ? " without a row filter or mask" : ""));
+                + (read.isStored()
+                    ? " without a row filter or mask, and whether the table still exists"
+                    : ""));
       }
     }
     for (ViewRead read : checked) {
@@ -87,7 +89,13 @@ public record ViewShares(AccessControl control, AccessContext reader) {
   public boolean allows(ViewRead read) {
     return !isChecked(read)
         || ((maySelect(reader, read.source()) || isLent(read))
-            && (!read.isStored() || isUnrestricted(reader.identity(), read)));
+            && (!read.isStored() || mayReadStoredRows(read)));
+  }
+
+  /** The columns of a dropped or renamed source are unknown, and so are their masks and denials. */
+  private boolean mayReadStoredRows(ViewRead read) {
+    return read.sources().stream().noneMatch(source -> source.allColumns().isEmpty())
+        && isUnrestricted(reader.identity(), read);
   }
 
   /** Returns whether the user could have defined a view with this read. */
