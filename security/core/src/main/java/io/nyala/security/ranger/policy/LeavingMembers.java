@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -137,7 +138,11 @@ public final class LeavingMembers {
                     .endsWith(RangerPolicy.MASK_TYPE_NONE))
         .forEach(restricting::add);
     policy.getRowFilterPolicyItems().stream()
-        .filter(item -> !"".equals(item.getRowFilterInfo().getFilterExpr()))
+        // A Ranger Admin leaves out the empty filter of an exemption.
+        .filter(
+            item ->
+                item.getRowFilterInfo() != null
+                    && !Objects.toString(item.getRowFilterInfo().getFilterExpr(), "").isBlank())
         .forEach(restricting::add);
     return restricting;
   }
