@@ -10,11 +10,17 @@ import io.nyala.server.statement.SessionSetting;
 import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.storage.metastore.client.SystemTables;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.apache.logging.log4j.Level;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.core.Logger;
+import org.apache.logging.log4j.core.appender.WriterAppender;
+import org.apache.logging.log4j.core.config.Configurator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -199,5 +205,38 @@ final class SettingsUnderPoliciesTest {
             new TestAccessControl()
                 .mask("admin", "default.t", "m", "date_format(s, repeat(s, 100))"));
     assertThat(reader.ask("select m from t").error()).contains("cannot be evaluated");
+  }
+
+  @Test
+  void anUnreadableRowReachesNeitherTheErrorNorTheLog() throws Exception {
+    Client admin =
+        run(
+            server.client("admin", new TestAccessControl()),
+            "create table damaged (n int) stored as jsonfile");
+    Files.writeString(
+        Files.createDirectories(server.location("damaged")).resolve("rows"), "{\"n\": hush42}\n");
+    run(admin, "refresh damaged");
+    Client reader =
+        server.client(
+            "admin", new TestAccessControl().rowFilter("admin", "default.damaged", "n = 1"));
+    StringWriter log = new StringWriter();
+    WriterAppender appender = WriterAppender.newBuilder().setName("rows").setTarget(log).build();
+    appender.start();
+    Logger root = (Logger) LogManager.getRootLogger();
+    Level level = root.getLevel();
+    root.addAppender(appender);
+    Configurator.setRootLevel(Level.INFO);
+    try {
+      assertThat(reader.ask("select n from damaged").error())
+          .contains("Cannot read a file")
+          .doesNotContain("hush42", "invalid value");
+    } finally {
+      root.removeAppender(appender);
+      Configurator.setRootLevel(level);
+    }
+    assertThat(log.toString())
+        .contains("cannot read a file")
+        .doesNotContain("hush42", "invalid value");
+    assertThat(admin.ask("select n from damaged").error()).contains("invalid value");
   }
 }
