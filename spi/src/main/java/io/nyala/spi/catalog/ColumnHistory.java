@@ -1,5 +1,6 @@
 package io.nyala.spi.catalog;
 
+import io.nyala.spi.type.DataType;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The earlier names of a table's columns, in lower case. A nested field is named by its dotted
@@ -26,6 +28,7 @@ public record ColumnHistory(
     String confirmedColumns) {
   /**
    * The table property that lists the columns for which the policies were written, in their order.
+   * The fields of a struct follow its name, as in {@code id,home,home.city,home.street}.
    */
   public static final String PROPERTY = "nyala.policy.columns";
 
@@ -65,11 +68,16 @@ public record ColumnHistory(
   }
 
   /** Omits partition columns, which follow added columns and cannot be renamed. */
-  private static Map<Integer, String> byPosition(String list, TableSnapshot table) {
-    Map<Integer, String> names = new HashMap<>();
-    for (String name : normalize(list).split(",", -1)) {
-      if (table.partitionColumns().stream().noneMatch(key -> key.name().equals(name))) {
-        names.put(names.size(), name);
+  private static Map<String, String> byPosition(String list, TableSnapshot table) {
+    Map<String, String> names = new HashMap<>();
+    Map<String, String> positions = new HashMap<>();
+    Map<String, Integer> counts = new HashMap<>();
+    for (String path : normalize(list).split(",", -1)) {
+      if (table.partitionColumns().stream().noneMatch(key -> key.name().equals(path))) {
+        String parent = positions.getOrDefault(path.substring(0, path.lastIndexOf('.') + 1), "");
+        String position = parent + "." + counts.merge(parent, 1, Integer::sum);
+        positions.put(path + ".", position);
+        names.put(position, path);
       }
     }
     return names;
@@ -77,16 +85,34 @@ public record ColumnHistory(
 
   /** Returns the value of {@link #PROPERTY} that confirms these columns. */
   public static String listOf(List<Column> columns) {
-    return normalize(columns.stream().map(Column::name).collect(Collectors.joining(",")));
+    return join(columns.stream().flatMap(column -> paths(column.name(), column.type())));
+  }
+
+  private static Stream<String> paths(String path, DataType type) {
+    return Stream.concat(
+        Stream.of(path),
+        type instanceof DataType.StructType struct
+            ? struct.fields().stream()
+                .flatMap(field -> paths(path + "." + field.name(), field.type()))
+            : type.children().stream().flatMap(child -> paths(path, child).skip(1)));
+  }
+
+  private static String join(Stream<String> names) {
+    return normalize(names.collect(Collectors.joining(",")));
   }
 
   /**
    * Returns whether {@link #PROPERTY} lists the present columns, with or without partition columns.
+   * The list may omit all fields, unless a name has passed to another field.
    */
   public boolean confirms(TableSnapshot table) {
-    return !confirmedColumns.isEmpty()
-        && (confirmedColumns.equals(listOf(table.columns()))
-            || confirmedColumns.equals(listOf(table.allColumns())));
+    return !confirmedColumns.isEmpty() && (lists(table.columns()) || lists(table.allColumns()));
+  }
+
+  private boolean lists(List<Column> columns) {
+    return confirmedColumns.equals(listOf(columns))
+        || (confirmedColumns.equals(join(columns.stream().map(Column::name)))
+            && reusedNames.stream().noneMatch(path -> path.contains(".")));
   }
 
   private static String normalize(String list) {

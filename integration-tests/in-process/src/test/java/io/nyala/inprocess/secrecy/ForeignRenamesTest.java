@@ -1,6 +1,10 @@
 package io.nyala.inprocess.secrecy;
 
 import static io.nyala.inprocess.secrecy.PolicyBindingTest.denial;
+import static io.nyala.inprocess.secrecy.PolicyBindingTest.filter;
+import static io.nyala.inprocess.secrecy.PolicyBindingTest.filterItem;
+import static io.nyala.inprocess.secrecy.PolicyBindingTest.mask;
+import static io.nyala.inprocess.secrecy.PolicyBindingTest.maskItem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.spi.catalog.Column;
@@ -38,9 +42,12 @@ final class ForeignRenamesTest {
   }
 
   private static void renameInHive(String table, String... names) {
+    alterInHive(
+        table, Stream.of(names).map(each -> new Column(each, DataType.STRING, "")).toList());
+  }
+
+  private static void alterInHive(String table, List<Column> columns) {
     TableName name = new TableName("default", table);
-    List<Column> columns =
-        Stream.of(names).map(each -> new Column(each, DataType.STRING, "")).toList();
     lab.server.storage().editors().tableEditor().setColumns(name, "hive", columns, false);
     lab.server.storage().catalog().invalidate(name);
   }
@@ -116,7 +123,7 @@ final class ForeignRenamesTest {
 
   @Test
   void aFilterOnAnExchangedNameNeedsAConfirmation() {
-    create("ice", "stored by iceberg");
+    create("ice", "stored by iceberg tblproperties ('nyala.policy.columns' = 'b,a')");
     lab.run("admin", "create row filter on ice to user sam using (b <> 'secret')");
     renameInIceberg("ice", "a", "c");
     assertThat(read("ice")).isEqualTo("[]");
@@ -160,5 +167,89 @@ final class ForeignRenamesTest {
           .as(filter)
           .contains("cannot be evaluated");
     }
+  }
+
+  @Test
+  void anyReadRecordsTheColumnsForAPolicyOnSeveralTables() {
+    create("wild", "");
+    lab.save("admin", mask("default/wild,tame/b,b2,b3", maskItem("sam", "MASK_NULL")));
+    lab.run("admin", "select a from wild");
+    assertThat(lab.run("admin", "show tblproperties wild"))
+        .contains("a,b")
+        .doesNotContain("last_modified_by");
+    assertThat(lab.run("admin", "show create table wild")).doesNotContain("nyala.policy");
+    renameInHive("wild", "b", "a");
+    assertClosed("wild");
+    renameInHive("wild", "a", "c");
+    assertClosed("wild");
+    renameInHive("wild", "a", "b2", "b3");
+    assertThat(read("wild")).isEqualTo("[[open, null, null]]");
+    renameInHive("wild", "a", "b2", "c");
+    assertClosed("wild");
+  }
+
+  @Test
+  void readsBetweenTheStepsOfAnExchangeConfirmNothing() {
+    create("steps", "");
+    lab.save("admin", filter("default/steps", filterItem("sam", "length(a) + 2 * length(b) < 15")));
+    assertThat(read("steps")).isEqualTo("[]");
+    for (String names : List.of("a,c", "b,c", "b,a")) {
+      renameInHive("steps", names.split(",", -1));
+      lab.run("admin", "select * from steps");
+    }
+    assertClosed("steps");
+  }
+
+  @Test
+  void anAddedColumnDoesNotRevealAColumnThatHiveDropped() {
+    create("shorter", "");
+    lab.run("admin", "create mask on shorter (b) to user sam using null");
+    renameInHive("shorter", "a");
+    lab.run("sam", "select a from shorter", "alter table shorter add columns (c string)");
+    assertClosed("shorter");
+  }
+
+  @Test
+  void exchangedFieldsNeedAConfirmation() {
+    lab.run("admin", "create table nested as select named_struct('x', 'open', 'y', 'secret') s");
+    lab.save("admin", filter("default/nested", filterItem("sam", "length(s.y) = 4")));
+    assertThat(read("nested")).isEqualTo("[]");
+    DataType exchanged =
+        new DataType.StructType(
+            Stream.of("y", "x")
+                .map(name -> new DataType.StructType.Field(name, DataType.STRING))
+                .toList());
+    alterInHive("nested", List.of(new Column("s", exchanged, "")));
+    assertClosed("nested");
+    lab.run("admin", confirm("nested", "s,s.y,s.x"));
+    assertThat(read("nested")).contains("open");
+  }
+
+  @Test
+  void aNewTableConfirmsNoColumns() {
+    lab.save("admin", mask("default/fresh/b", maskItem("sam", "MASK_NULL")));
+    lab.run(
+        "sam",
+        "create table fresh (a string, c string) tblproperties ('nyala.policy.columns' = 'a,c')");
+    lab.run("admin", "insert into fresh values ('open', 'secret')");
+    assertClosed("fresh");
+    lab.run("admin", confirm("fresh", "a,c"), "create table alike like fresh");
+    assertThat(lab.run("admin", "select * from alike", "show tblproperties alike"))
+        .doesNotContain("nyala.policy");
+  }
+
+  @Test
+  void anAvroSchemaMayMoveAProtectedField() {
+    String schema =
+        """
+        tblproperties ('avro.schema.literal' = '{"type":"record","name":"r","fields":[{"name":"%s","type":"string"},{"name":"%s","type":"string"}]}')
+        """;
+    lab.run(
+        "admin",
+        "create external table evolving stored as avro " + schema.formatted("a", "b"),
+        "insert into evolving values ('open', 'secret')",
+        "create mask on evolving (b) to user sam using null",
+        "alter table evolving set " + schema.formatted("b", "a"));
+    assertThat(read("evolving")).isEqualTo("[[null, open]]");
   }
 }

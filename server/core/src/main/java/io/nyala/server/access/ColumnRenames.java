@@ -2,6 +2,7 @@ package io.nyala.server.access;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ColumnHistory;
+import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -14,6 +15,7 @@ import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
 import io.nyala.spi.security.TableProtection;
+import io.nyala.storage.avro.schema.AvroTableSchema;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -85,36 +88,74 @@ public record ColumnRenames(
    */
   public static boolean mayRecord(
       AccessControl policies, TableSnapshot table, List<Column> columns) {
-    if (!table.has(TableCapability.HIVE_PARTITIONS)
-        || table.viewText().isPresent()
-        || SystemDatabase.isSystemDatabase(table.name().database())) {
+    if (!readsByPosition(table)) {
       return false;
     }
     ColumnHistory history = ColumnHistory.ofPositions(table);
     return !history.confirmedColumns().equals(ColumnHistory.listOf(columns))
-        && (history.formerNames().isEmpty() || keepsAllRules(policies, table, history))
+        && keepsAllRules(policies, table, history)
         && namesOf(columns)
             .containsAll(
                 of(policies, table, history).formerNames().getOrDefault(UNKNOWN_COLUMN, Set.of()));
   }
 
+  /** Returns whether a column can show the values of an earlier column at its position. */
+  static boolean readsByPosition(TableSnapshot table) {
+    Map<String, String> serde = table.storage().serdeProperties();
+    boolean hasAvroSchema =
+        table.storage().kind() == StorageFormat.Kind.AVRO
+            && (AvroTableSchema.findSchemaLiteral(table.parameters(), serde).isPresent()
+                || AvroTableSchema.hasSchemaUrlButNoLiteral(table.parameters(), serde));
+    return table.has(TableCapability.HIVE_PARTITIONS)
+        && !hasAvroSchema
+        && table.viewText().isEmpty()
+        && !SystemDatabase.isSystemDatabase(table.name().database());
+  }
+
+  /** Returns whether a rule of any user depends on the name of a data column. */
+  static boolean hasRuleOnName(AccessControl policies, TableSnapshot table) {
+    BiPredicate<String, String> breaksRule = breaksRule(policies, table);
+    return table.columns().stream()
+        .anyMatch(column -> breaksRule.test(column.name(), UNKNOWN_COLUMN));
+  }
+
   private static boolean keepsAllRules(
       AccessControl policies, TableSnapshot table, ColumnHistory history) {
+    // The values of a dropped column would appear in the next column that is added.
+    Map<String, String> successors = new HashMap<>();
+    history.knownNames().forEach(name -> successors.put(name, UNKNOWN_COLUMN));
+    List.of(ColumnHistory.listOf(table.columns()).split(",", -1)).forEach(successors::remove);
+    history
+        .formerNames()
+        .forEach((name, former) -> former.forEach(old -> successors.put(old, name)));
+    if (successors.isEmpty()) {
+      return true;
+    }
+    BiPredicate<String, String> breaksRule = breaksRule(policies, table);
+    return history.reusedNames().isEmpty()
+        && successors.entrySet().stream()
+            .noneMatch(each -> breaksRule.test(each.getKey(), each.getValue()));
+  }
+
+  /** Tests whether a rule reads an old name, or does not protect the new name. */
+  private static BiPredicate<String, String> breaksRule(
+      AccessControl policies, TableSnapshot table) {
     TableProtection protection =
         policies.protectionOf(new TableObject(table.name().database(), table.name().table()));
     TableTags tags = new TableTags(table.parameters());
+    Map<String, List<TableProtection.Rule>> known = new HashMap<>();
     Function<String, List<TableProtection.Rule>> rulesOf =
-        name -> protection.rulesOf(name, tags.effectiveTagsOfColumn(name));
-    return history.reusedNames().isEmpty()
-        && history.formerNames().entrySet().stream()
-            .allMatch(
-                renamed ->
-                    renamed.getValue().stream()
-                        .allMatch(
-                            old ->
-                                TableProtection.findLostRule(
-                                        rulesOf.apply(old), rulesOf.apply(renamed.getKey()))
-                                    .isEmpty()));
+        name ->
+            known.computeIfAbsent(
+                name, absent -> protection.rulesOf(name, tags.effectiveTagsOfColumn(name)));
+    Set<String> readNames =
+        table.allColumns().stream()
+            .flatMap(column -> rulesOf.apply(column.name()).stream())
+            .flatMap(rule -> rule.identifiers().stream())
+            .collect(Collectors.toSet());
+    return (old, present) ->
+        readNames.contains(old.substring(old.lastIndexOf('.') + 1))
+            || TableProtection.findLostRule(rulesOf.apply(old), rulesOf.apply(present)).isPresent();
   }
 
   /** Returns the old and new names, whose masks {@link #liftRestriction} compares. */

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -28,10 +29,18 @@ import java.util.stream.Stream;
 public final class RenameAwareAccess implements AccessControlWrapper {
   private final AccessControl delegate;
   private final CatalogSnapshot snapshot;
+  private final Consumer<TableSnapshot> onUse;
   private final Map<TableName, ColumnHistory> histories = new ConcurrentHashMap<>();
 
   /** Also applies the tags in table parameters. */
   public RenameAwareAccess(AccessControl policies, CatalogSnapshot snapshot) {
+    this(policies, snapshot, table -> {});
+  }
+
+  /** Calls {@code onUse} with each table whose policy is asked for. */
+  public RenameAwareAccess(
+      AccessControl policies, CatalogSnapshot snapshot, Consumer<TableSnapshot> onUse) {
+    this.onUse = onUse;
     this.delegate = new TaggedAccess(policies, snapshot::table);
     this.snapshot = snapshot;
   }
@@ -68,6 +77,7 @@ public final class RenameAwareAccess implements AccessControlWrapper {
     if (table == null || table.isView() || SystemDatabase.isSystemDatabase(database)) {
       return delegate.tablePolicy(context, database, name, columns);
     }
+    onUse.accept(table);
     ColumnHistory history =
         histories.computeIfAbsent(table.name(), absent -> snapshot.columnHistory(table));
     ColumnRenames renames = ColumnRenames.of(delegate, table, history);

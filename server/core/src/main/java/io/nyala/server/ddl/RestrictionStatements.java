@@ -162,7 +162,7 @@ record RestrictionStatements(
       return;
     }
     try {
-      tables.recordPolicyColumns(table.name(), scope.context().user(), table.columns());
+      tables.recordPolicyColumns(table);
     } catch (NyalaException e) {
       scope
           .listener()

@@ -18,6 +18,7 @@ import io.nyala.planner.plan.PlannedQuery;
 import io.nyala.security.audit.StatementRecording;
 import io.nyala.server.access.ExemptTablesAccess;
 import io.nyala.server.access.OwnRowsAccess;
+import io.nyala.server.access.PolicyColumnRecorder;
 import io.nyala.server.access.RecordedAccess;
 import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.access.RenameAwareAccess;
@@ -76,6 +77,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -107,6 +109,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
   private final CatalogEditors editors;
   private final AccessControl accessControl;
   private final ProtectedTables protectedTables;
+  private final PolicyColumnRecorder policyColumns;
   private final StoredDataAccess.Lookups storedData;
   private final CatalogStatements catalogStatements;
   private final UserFunctions functions;
@@ -152,6 +155,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     this.editors = editors;
     this.accessControl = new OwnRowsAccess(accessControl, catalog.metastore().systemTables());
     this.protectedTables = new ProtectedTables(accessControl);
+    this.policyColumns = new PolicyColumnRecorder(accessControl, editors.tableEditor());
     this.storedData =
         new StoredDataAccess.Lookups(
             accessControl, catalog.metastore(), remoteAccess, fileServices);
@@ -320,6 +324,8 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     AtomicInteger replans = new AtomicInteger();
     long earlierChange = session.latestTableChange();
     Set<TableName> targets = ConcurrentHashMap.newKeySet();
+    Map<TableName, TableSnapshot> sources = new ConcurrentHashMap<>();
+    Consumer<TableSnapshot> onUse = table -> sources.put(table.name(), table);
     Map<String, Runnable> afterRemovals = new ConcurrentHashMap<>();
     BiConsumer<AccessAction, TableName> onChange =
         (action, table) -> {
@@ -342,7 +348,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
               () -> {
                 RecordedAccess recorded =
                     new RecordedAccess(
-                        newScope(session, queryId, text, snapshot, listener, onChange));
+                        newScope(session, queryId, text, snapshot, listener, onChange, onUse));
                 CompiledStatement compiled = compiler.apply(recorded.recordingScope());
                 recordedCheck.set(recorded.finish(compiled));
                 return compiled;
@@ -363,11 +369,14 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
                                 text,
                                 newSnapshot,
                                 listener,
-                                onChange)))
+                                onChange,
+                                onUse)))
                     : Optional.empty();
               },
               properties ->
                   session.mayHaveChangedTablesAfter(earlierChange, properties.tables().get()));
+      sources.keySet().removeAll(targets); // A change expects its table as it was compiled.
+      policyColumns.recordAll(sources.values());
       // Record no table change for a statement with a result set. EXPLAIN of a write checks the
       // write's privileges, and thus has target tables, but changes nothing.
       if (!targets.isEmpty() && statement.schema().isEmpty()) {
@@ -433,7 +442,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
       String text,
       QuerySnapshot snapshot,
       ExecutionListener listener) {
-    return newScope(session, queryId, text, snapshot, listener, (action, table) -> {});
+    return newScope(session, queryId, text, snapshot, listener, (action, table) -> {}, table -> {});
   }
 
   /**
@@ -448,7 +457,8 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
       String text,
       QuerySnapshot snapshot,
       ExecutionListener listener,
-      BiConsumer<AccessAction, TableName> onChange) {
+      BiConsumer<AccessAction, TableName> onChange,
+      Consumer<TableSnapshot> onUse) {
     CostMeter meter = CostMeter.current();
     if (meter.reach().hasTenant()) {
       String words = StatementRecording.REDACTED.textToRecord(text);
@@ -462,7 +472,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
                 new StoredDataAccess(
                     new ExemptTablesAccess(
                         new RestrictionReportingAccess(
-                            new RenameAwareAccess(accessControl, snapshot),
+                            new RenameAwareAccess(accessControl, snapshot, onUse),
                             meter,
                             (table, columns) ->
                                 protectedTables.contains(table, columns)

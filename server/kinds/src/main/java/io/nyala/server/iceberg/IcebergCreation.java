@@ -13,6 +13,7 @@ import io.nyala.server.ddl.task.TableChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -144,6 +145,7 @@ record IcebergCreation(
   private static Map<String, String> validatedProperties(
       TableName table, Map<String, String> declaredProperties, Optional<String> fileFormat) {
     Map<String, String> properties = new HashMap<>(declaredProperties);
+    properties.remove(ColumnHistory.PROPERTY); // Only an unrestricted user may confirm columns.
     fileFormat.ifPresent(
         format -> {
           String formatProperty =

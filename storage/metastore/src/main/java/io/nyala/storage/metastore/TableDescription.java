@@ -1,5 +1,6 @@
 package io.nyala.storage.metastore;
 
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.SparkProperties;
@@ -162,6 +163,7 @@ public final class TableDescription {
             name ->
                 !canReadAllRows
                     && (StatisticsParameters.revealsTableData(name)
+                        || name.equals(ColumnHistory.PROPERTY)
                         || name.equals(SortProperty.COLUMNS)));
     return shown;
   }

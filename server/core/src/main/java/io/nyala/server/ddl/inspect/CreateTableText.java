@@ -9,6 +9,7 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.Identifiers;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.RemoteTableKind;
@@ -43,6 +44,7 @@ public final class CreateTableText {
       Set.of(
           "EXTERNAL",
           SharingMark.PARAMETER,
+          ColumnHistory.PROPERTY,
           "comment",
           RemoteTableKind.HANDLER_PARAMETER,
           FormatChange.STAMP_PARAMETER,

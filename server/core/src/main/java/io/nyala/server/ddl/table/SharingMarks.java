@@ -1,6 +1,7 @@
 package io.nyala.server.ddl.table;
 
 import io.nyala.server.statement.StatementContext;
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
@@ -40,6 +41,7 @@ public final class SharingMarks {
   static NewTable withoutMark(NewTable table) {
     Map<String, String> parameters = new HashMap<>(table.parameters());
     parameters.remove(SharingMark.PARAMETER);
+    parameters.remove(ColumnHistory.PROPERTY); // Only an unrestricted user may confirm columns.
     return table.withParameters(parameters);
   }
 

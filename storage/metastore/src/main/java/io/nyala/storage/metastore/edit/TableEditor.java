@@ -34,6 +34,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -152,18 +153,31 @@ public final class TableEditor {
         stored -> stored.setParameters(withChanges(stored.getParameters(), changes)));
   }
 
-  /** Stores the columns for which the policies were written; see {@link ColumnHistory#PROPERTY}. */
-  public void recordPolicyColumns(TableName name, String user, List<Column> columns) {
+  /**
+   * Stores the columns of a Hive table in {@link ColumnHistory#PROPERTY}, unless the property has
+   * changed since the snapshot. Keeps the user and the time of the table's last change.
+   */
+  public void recordPolicyColumns(TableSnapshot seen) {
+    TableName name = seen.name();
+    String key = ColumnHistory.PROPERTY;
     catalog.runWithTableUpdateLock(
         name,
-        () ->
-            loadAndAlter(
-                name,
-                user,
-                false,
-                table ->
-                    table.putToParameters(ColumnHistory.PROPERTY, ColumnHistory.listOf(columns)),
-                (before, after) -> ChangeStep.REPEATABLE));
+        () -> {
+          Table table = CatalogEditor.loadOrThrow(catalog, name);
+          Map<String, String> stored = withChanges(table.getParameters(), Map.of());
+          if (stored.containsKey("metadata_location")
+              || !Objects.equals(stored.get(key), seen.parameters().get(key))) {
+            catalog.invalidate(name);
+            return;
+          }
+          table.putToParameters(key, ColumnHistory.listOf(seen.columns()));
+          runAlterCall(
+              name,
+              "table. ",
+              ChangeStep.REPEATABLE,
+              MetastoreCall.of(
+                  c -> sendAlter(c, name, table, CatalogEditor.keepStatisticsContext())));
+        });
   }
 
   /**
