@@ -7,7 +7,9 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.type.DataType;
+import java.io.IOException;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -383,12 +385,51 @@ final class ViewsOverHiddenTablesTest {
   @Test
   void aViewOfSparkKeepsItsOwnZone() {
     String text = "select a from default.patterns where from_unixtime(a) = '1970-01-01 18:00:01'";
+    createSparkView("of_spark", text);
+    TestAccessControl rights = new TestAccessControl().allow("eve", "default/of_spark");
+    assertThat(askElsewhere("eve", rights, "select a from default.of_spark")).isEqualTo("[[1]]");
+
+    rights.rowFilter("eve", "default.of_spark", "hour(from_unixtime(a)) = 0");
+    assertInEveryZone(rights, "select a from of_spark", "[[1]]");
+    rights.mask("eve", "default.of_spark", "a", "a + 5 + hour(from_unixtime(a))");
+    assertInEveryZone(rights, "select a from of_spark", "[[6]]");
+  }
+
+  @Test
+  void theZoneOfASparkViewDoesNotReachTheViewsAndRulesBelowIt() throws IOException {
+    create(
+        "create view hours as select hour(from_unixtime(a)) h from patterns where a = 1",
+        "create table zoneless (z timestamp with local time zone)");
+    Files.writeString(
+        Files.createDirectories(server.location("zoneless")).resolve("rows"),
+        "1970-01-01 00:00:00\n");
+    create("refresh zoneless");
+    createSparkView("on_hours", "select h + hour(from_unixtime(0)) a from hours, zoneless");
+    TestAccessControl rights =
+        new TestAccessControl()
+            .allow("eve", "default/on_hours")
+            .rowFilter("eve", "default.on_hours", "a >= 0")
+            .rowFilter("eve", "default.zoneless", "unix_timestamp(z) = 0");
+    assertInEveryZone(rights, "select a from on_hours", "[[18]]");
+  }
+
+  private static void assertInEveryZone(TestAccessControl rights, String sql, String expected) {
+    LocalServer.Client eve = server.client("eve", rights.changed());
+    for (String zone : List.of("UTC", "+18:00", "America/New_York")) {
+      assertThat(eve.ask("set hive.local.time.zone=" + zone).error()).isEmpty();
+      StatementOutcome outcome = eve.ask(sql);
+      assertThat(outcome.error()).as(zone).isEmpty();
+      assertThat(outcome.text()).as(zone).isEqualTo(expected);
+    }
+  }
+
+  private static void createSparkView(String name, String text) {
     server
         .storage()
         .editors()
         .catalogEditor()
         .createView(
-            new TableName("default", "of_spark"),
+            new TableName("default", name),
             "admin",
             List.of(new Column("a", DataType.INT, "")),
             0,
@@ -404,8 +445,6 @@ final class ViewsOverHiddenTablesTest {
                 "view.sqlConfig.spark.sql.session.timeZone",
                 "+18:00"),
             false);
-    TestAccessControl rights = new TestAccessControl().allow("eve", "default/of_spark");
-    assertThat(askElsewhere("eve", rights, "select a from default.of_spark")).isEqualTo("[[1]]");
   }
 
   private static String askElsewhere(String user, TestAccessControl rights, String sql) {

@@ -8,6 +8,7 @@ import io.nyala.spi.session.SqlDialect;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -41,14 +42,14 @@ public final class TextSettings {
 
   private final Function<String, @Nullable String> values;
   private final SqlDialect dialect;
-  private final boolean isUnderPolicy;
+  private final Optional<ZoneId> fixedZone;
 
   private TextSettings(Function<String, @Nullable String> values) {
-    this(values, false);
+    this(values, Optional.empty());
   }
 
-  private TextSettings(Function<String, @Nullable String> values, boolean isUnderPolicy) {
-    this.isUnderPolicy = isUnderPolicy;
+  private TextSettings(Function<String, @Nullable String> values, Optional<ZoneId> fixedZone) {
+    this.fixedZone = fixedZone;
     this.values = values;
     this.dialect = parseDialect(values.apply(SqlDialect.SETTING), SqlDialect.HIVE);
   }
@@ -66,9 +67,14 @@ public final class TextSettings {
     return ZoneId.of(context.setting(POLICY_ZONE, "UTC"));
   }
 
-  /** Returns a copy with the given answer to {@link #isUnderPolicy}. */
-  public TextSettings underPolicy(boolean isUnder) {
-    return new TextSettings(values, isUnder);
+  /** Returns a copy that {@link #isUnderPolicy} and is computed in the given zone. */
+  public TextSettings underPolicy(ZoneId zone) {
+    return new TextSettings(values, Optional.of(zone));
+  }
+
+  /** Returns the text's time zone; empty if the text follows the session. */
+  public Optional<ZoneId> fixedZone() {
+    return fixedZone;
   }
 
   /**
@@ -76,7 +82,7 @@ public final class TextSettings {
    * must not follow the session's time zone or database, as other views do.
    */
   public boolean isUnderPolicy() {
-    return isUnderPolicy;
+    return fixedZone.isPresent();
   }
 
   public static TextSettings ofView(TableSnapshot view, PlannerContext context) {
@@ -89,8 +95,7 @@ public final class TextSettings {
   /** Returns these settings, with the values of a view's properties in their place. */
   public TextSettings overriddenBy(Map<String, String> properties) {
     return new TextSettings(
-        key -> properties.containsKey(key) ? properties.get(key) : values.apply(key),
-        isUnderPolicy);
+        key -> properties.containsKey(key) ? properties.get(key) : values.apply(key), fixedZone);
   }
 
   /** Returns how to parse a view that has these properties. */

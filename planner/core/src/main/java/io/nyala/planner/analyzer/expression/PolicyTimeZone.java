@@ -7,6 +7,7 @@ import io.nyala.planner.parser.Location;
 import io.nyala.semantics.cast.CastRules;
 import io.nyala.semantics.function.ResolvedFunction;
 import io.nyala.semantics.kernel.date.DateFormat;
+import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -25,7 +26,8 @@ import org.apache.calcite.rex.RexNode;
 /**
  * Keeps the time zone of a session out of row filters and masks, and out of the views and scans
  * that they read. A user could otherwise shift the times in a policy by up to 18 hours, and see
- * rows that it hides. Each use of the session's zone is replaced by the site's zone, or refused.
+ * rows that it hides. Each use of the session's zone is replaced by the site's zone, or refused. In
+ * the text of a view of Spark, the stored zone can take the place of the site's.
  */
 public record PolicyTimeZone(AnalysisContext context, CallBuilder calls) {
   private static final String DEFAULT_PATTERN = "uuuu-MM-dd HH:mm:ss";
@@ -48,18 +50,20 @@ public record PolicyTimeZone(AnalysisContext context, CallBuilder calls) {
    */
   public static TableSnapshot forScan(
       AnalysisContext context, TableSnapshot table, Set<String> readByPolicy) {
-    AnalysisContext policy = context.underPolicy();
     // Another server can return an instant for a column that is declared with another type.
-    boolean needsZone =
-        differsFromSession(policy)
-            && table.columns().stream()
-                .filter(column -> context.isUnderPolicy() || readByPolicy.contains(column.name()))
-                .anyMatch(column -> hasInstant(column.type()) || table.remoteKind().isPresent());
+    List<String> instants =
+        table.columns().stream()
+            .filter(column -> hasInstant(column.type()) || table.remoteKind().isPresent())
+            .map(Column::name)
+            .toList();
+    AnalysisContext reader =
+        instants.stream().anyMatch(readByPolicy::contains) ? context.underPolicy() : context;
+    boolean needsZone = !instants.isEmpty() && differsFromSession(reader);
     if (!needsZone && !table.parameters().containsKey(ScanSpec.ZONE_PARAMETER)) {
       return table;
     }
     Map<String, String> parameters = new HashMap<>(table.parameters());
-    parameters.put(ScanSpec.ZONE_PARAMETER, (needsZone ? policy : context).zone().getId());
+    parameters.put(ScanSpec.ZONE_PARAMETER, reader.zone().getId());
     return table.withProperties(table.storage(), parameters);
   }
 
@@ -155,8 +159,7 @@ public record PolicyTimeZone(AnalysisContext context, CallBuilder calls) {
           .callNotes()
           .warnings()
           .add(
-              "A view that hides rows or values computes times in the site's time zone, "
-                  + context.zone());
+              "A view that hides rows or values computes times in the time zone " + context.zone());
     }
     return context.zone();
   }
@@ -164,7 +167,7 @@ public record PolicyTimeZone(AnalysisContext context, CallBuilder calls) {
   private static NyalaException refusal(AnalysisContext context) {
     return new NyalaException(
         ErrorCode.INVALID_SETTING,
-        "A row filter, mask or view that hides data can be computed only in the site's time zone. Run SET hive.local.time.zone="
+        "A row filter, mask or view that hides data can be computed only in its own time zone. Run SET hive.local.time.zone="
             + context.zone());
   }
 

@@ -184,6 +184,7 @@ public final class AnalysisContext {
   public AnalysisContext forView(TableSnapshot view, String database) {
     AuthorizationMode viewMode =
         authorizationMode == AuthorizationMode.USER ? AuthorizationMode.VIEW : authorizationMode;
+    TextSettings settings = TextSettings.ofView(view, plannerContext());
     return new AnalysisContext(
         services,
         viewMode,
@@ -195,7 +196,7 @@ public final class AnalysisContext {
         null,
         policyEditor,
         origin.isEmpty() ? TextOrigin.ofView(view.name()) : origin,
-        TextSettings.ofView(view, plannerContext()).underPolicy(isUnderPolicy()));
+        isUnderPolicy() ? settings.underPolicy(zone()) : settings);
   }
 
   /**
@@ -221,12 +222,18 @@ public final class AnalysisContext {
         null,
         textEditor,
         origin.isEmpty() ? TextOrigin.ofPolicy(table) : origin,
-        TextSettings.ofSite(plannerContext()).underPolicy(true));
+        TextSettings.ofSite(plannerContext())
+            .underPolicy(TextSettings.zoneOfPolicies(plannerContext())));
   }
 
-  /** Returns the context for the input of a row filter or mask. */
+  /** Returns the context for the input of a row filter or mask, in the site's time zone. */
   public AnalysisContext underPolicy() {
-    return withTextSettings(textSettings.underPolicy(true));
+    return underPolicy(TextSettings.zoneOfPolicies(plannerContext()));
+  }
+
+  /** Returns the context for an input of a row filter or mask that has its own time zone. */
+  public AnalysisContext underPolicy(ZoneId zone) {
+    return withTextSettings(textSettings.underPolicy(zone));
   }
 
   /** See {@link TextSettings#isUnderPolicy}. */
@@ -236,9 +243,7 @@ public final class AnalysisContext {
 
   /** Returns the time zone in which the text is computed. */
   public ZoneId zone() {
-    return isUnderPolicy()
-        ? TextSettings.zoneOfPolicies(plannerContext())
-        : plannerContext().constants().zone();
+    return textSettings.fixedZone().orElse(plannerContext().constants().zone());
   }
 
   /** Returns the analysis context for the query that follows a WITH clause. */

@@ -47,13 +47,14 @@ public final class SparkQueryTranslator {
    *
    * @param isBuiltIn accepts the names of Nyala's functions. User-defined functions mean the same
    *     in both engines
-   * @param zone the time zone of the session that reads the view
+   * @param requestZone is called with the view's stored time zone if a function needs it, and
+   *     returns whether the view will be computed in that zone
    * @param onUnsupported throws an error; its argument completes "it is a view of Spark, and"
    */
   public record Reader(
       StatementParser parser,
       Predicate<String> isBuiltIn,
-      ZoneId zone,
+      Predicate<ZoneId> requestZone,
       Consumer<String> onUnsupported) {}
 
   private final TableSnapshot view;
@@ -152,7 +153,7 @@ public final class SparkQueryTranslator {
     String zone = setting("spark.sql.session.timeZone");
     if (SparkFunctions.ZONED.contains(name)
         && !zone.isEmpty()
-        && !isSameZone(zone, session.zone())) {
+        && parseZone(zone).filter(session.requestZone()).isEmpty()) {
       refuse(
           "it calls "
               + name
@@ -189,17 +190,11 @@ public final class SparkQueryTranslator {
     return view.parameters().getOrDefault(SparkProperties.VIEW_SETTING_PREFIX + key, "");
   }
 
-  /** Returns whether Spark has stored this time zone with a view. */
-  public static boolean isDefinedInZone(TableSnapshot view, ZoneId zone) {
-    String key = SparkProperties.VIEW_SETTING_PREFIX + "spark.sql.session.timeZone";
-    return isSameZone(view.parameters().getOrDefault(key, ""), zone);
-  }
-
-  private static boolean isSameZone(String name, ZoneId zone) {
+  private static Optional<ZoneId> parseZone(String name) {
     try {
-      return ZoneId.of(name, ZoneId.SHORT_IDS).getRules().equals(zone.getRules());
+      return Optional.of(ZoneId.of(name, ZoneId.SHORT_IDS));
     } catch (DateTimeException e) {
-      return false;
+      return Optional.empty();
     }
   }
 

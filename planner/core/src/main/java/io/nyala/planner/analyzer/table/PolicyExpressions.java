@@ -72,7 +72,8 @@ final class PolicyExpressions {
   /** Returns the context for expanding a view, whose result a row filter or mask may read. */
   static AnalysisContext contextOfView(AnalysisContext context, TableSnapshot view) {
     if (context.isUnderPolicy()) {
-      return context;
+      // The author of an enclosing view of Spark must not choose the zone of this view.
+      return context.underPolicy();
     }
     TablePolicy policy = context.accessTracker().rowFilterAndMasksOf(view);
     boolean isRead =

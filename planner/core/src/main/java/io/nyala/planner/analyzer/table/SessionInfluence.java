@@ -3,13 +3,10 @@ package io.nyala.planner.analyzer.table;
 import io.nyala.planner.analyzer.expression.CallBuilder;
 import io.nyala.planner.analyzer.expression.PolicyTimeZone;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
-import io.nyala.planner.analyzer.spark.SparkQueryTranslator;
-import io.nyala.planner.authorization.TableUse;
 import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.context.TextSettings;
 import io.nyala.planner.logical.RelTypes;
 import io.nyala.planner.logical.SecureScan;
-import java.time.ZoneId;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
@@ -50,17 +47,10 @@ final class SessionInfluence {
   }
 
   /** Examines the query of the view that has just been analysed. */
-  static boolean changesSelection(AnalysisContext context, TableUse view, RelNode query) {
+  static boolean changesSelection(AnalysisContext context, RelNode query) {
     PlannerContext planner = context.plannerContext();
-    ZoneId zone = planner.constants().zone();
-    // A view of Spark stores the zone that its author meant, and may be unreadable in any other.
     boolean isZoneShifted =
-        !zone.equals(TextSettings.zoneOfPolicies(planner))
-            && context.accessTracker().tableUses().stream()
-                .dropWhile(use -> use != view)
-                .filter(TableUse::isView)
-                .flatMap(use -> planner.catalog().table(use.table()).stream())
-                .noneMatch(each -> SparkQueryTranslator.isDefinedInZone(each, zone));
+        !planner.constants().zone().equals(TextSettings.zoneOfPolicies(planner));
     if (!isZoneShifted && !context.accessTracker().isSessionDependent()) {
       return false;
     }

@@ -18,6 +18,7 @@ import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.type.DataType;
+import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,6 +28,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
@@ -46,23 +49,41 @@ public final class ViewDefinitions {
 
   private ViewDefinitions() {}
 
-  /** Returns a view's query; empty if its text is another statement. */
-  static Optional<Query> parse(AnalysisContext context, TableSnapshot view) {
-    return parse(
-        context.parser(),
-        view,
-        new SparkQueryTranslator.Reader(
+  /** A view's query, and the reader's context with the time zone for that query. */
+  record ParsedView(Query query, AnalysisContext context) {}
+
+  /**
+   * Parses a view; empty if its text is not a query. Below a row filter or mask, a view of Spark
+   * whose functions need its stored time zone gets that zone.
+   */
+  static Optional<ParsedView> parse(AnalysisContext context, TableSnapshot view) {
+    AtomicReference<AnalysisContext> zoned = new AtomicReference<>(context);
+    Predicate<ZoneId> requestZone =
+        zone -> {
+          boolean isCurrent = zone.getRules().equals(context.zone().getRules());
+          if (!isCurrent && context.isUnderPolicy()) {
+            zoned.set(context.underPolicy(zone));
+            return true;
+          }
+          return isCurrent;
+        };
+    Optional<Query> query =
+        parse(
             context.parser(),
-            name -> isBuiltIn(context, database(view), name),
-            context.zone(),
-            reason -> {
-              throw ForeignObjects.refusal(
-                  view,
-                  "read",
-                  "it is a view of Spark, and "
-                      + reason
-                      + ". Read it in Spark, or define it with ALTER VIEW … AS");
-            }));
+            view,
+            new SparkQueryTranslator.Reader(
+                context.parser(),
+                name -> isBuiltIn(context, database(view), name),
+                requestZone,
+                reason -> {
+                  throw ForeignObjects.refusal(
+                      view,
+                      "read",
+                      "it is a view of Spark, and "
+                          + reason
+                          + ". Read it in Spark, or define it with ALTER VIEW … AS");
+                }));
+    return query.map(parsed -> new ParsedView(parsed, zoned.get()));
   }
 
   /** A site's own function keeps a name that Hive does not have. */

@@ -5,6 +5,7 @@ import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.Field;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
+import io.nyala.planner.analyzer.table.ViewDefinitions.ParsedView;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.authorization.ColumnUse;
 import io.nyala.planner.authorization.TableUse;
@@ -65,7 +66,8 @@ final class ViewExpander {
               + MAX_VIEW_DEPTH
               + ". Check whether the view reads itself through other views");
     }
-    AnalyzedQuery query = analyzeViewQuery(view);
+    ParsedView parsed = parse(view);
+    AnalyzedQuery query = analyzeViewQuery(view, parsed);
     // The list includes partition columns, because a Hive view can have them (CREATE VIEW …
     // PARTITIONED ON).
     List<Column> columns = view.allColumns();
@@ -97,11 +99,11 @@ final class ViewExpander {
       }
     }
     if (!analysisContext.accessTracker().isSecondPass()
-        && SessionInfluence.changesSelection(analysisContext, use, query.rel())
+        && SessionInfluence.changesSelection(analysisContext, query.rel())
         && !maySelectSources()) {
       use.markIgnoresSession();
     }
-    CallBuilder calls = new CallBuilder(analysisContext);
+    CallBuilder calls = new CallBuilder(parsed.context());
     List<RexNode> typedColumns = new ArrayList<>();
     List<Field> fields = new ArrayList<>();
     TableUse policyReads = TableUse.forPolicyReads(view.name());
@@ -173,21 +175,25 @@ final class ViewExpander {
                 .isEmpty());
   }
 
-  private AnalyzedQuery analyzeViewQuery(TableSnapshot view) {
+  private ParsedView parse(TableSnapshot view) {
     if (view.viewText().isEmpty()) {
       throw SemanticErrors.withoutLocation(
           ErrorCode.SEMANTIC_ERROR, "The view " + view.name() + " has no definition");
     }
-    Query query =
-        ViewDefinitions.parse(analysisContext, view)
-            .orElseThrow(
-                () ->
-                    SemanticErrors.withoutLocation(
-                        ErrorCode.SEMANTIC_ERROR,
-                        "The definition of the view " + view.name() + " is not a query"));
+    return ViewDefinitions.parse(analysisContext, view)
+        .orElseThrow(
+            () ->
+                SemanticErrors.withoutLocation(
+                    ErrorCode.SEMANTIC_ERROR,
+                    "The definition of the view " + view.name() + " is not a query"));
+  }
+
+  private static AnalyzedQuery analyzeViewQuery(TableSnapshot view, ParsedView parsed) {
+    Query query = parsed.query();
     AnalysisContext viewContext =
-        analysisContext.forView(
-            ViewDefinitions.withTextSettings(view), ViewDefinitions.database(view));
+        parsed
+            .context()
+            .forView(ViewDefinitions.withTextSettings(view), ViewDefinitions.database(view));
     return ViewDefinitions.selectViewColumns(view, query, viewContext.analyze(query, null));
   }
 
