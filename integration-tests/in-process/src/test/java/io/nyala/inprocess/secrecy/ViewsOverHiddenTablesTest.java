@@ -356,6 +356,15 @@ final class ViewsOverHiddenTablesTest {
         "select a from patterns join (select hour(from_unixtime(0)) h) t on a < h",
         "select a from patterns where a < (select max(hour(from_unixtime(salary))) from staff where salary = 1)",
         "select if(hour(from_unixtime(a)) > 0, a, null) a from patterns",
+        "select to_date(from_unixtime(30000 + a)) a from patterns",
+        "select from_unixtime(30000 + a, 'yyyy-MM-dd') a from patterns",
+        "select cast(from_unixtime(30000 + a) as varchar(10)) a from patterns",
+        "select substr(t, 1, 13) a from (select from_unixtime(a) t from patterns) p",
+        "select datediff(from_unixtime(30000 + a), '1970-01-01') a from patterns",
+        "select (a - unix_timestamp('1970-01-01 00:00:00')) div 3600 a from patterns",
+        "select hour(from_unixtime((select max(a) from patterns))) a",
+        "select max(from_unixtime(a)) a from patterns",
+        "select cast(cast(concat('1970-01-01 10:00:0', a, ' UTC') as timestamp with local time zone) as date) a from patterns",
         "select count(*) a from patterns group by to_date(from_unixtime(21598 + a))",
         "select a from patterns order by hour(from_unixtime(21598 + a)), a limit 1"
       })
@@ -379,6 +388,27 @@ final class ViewsOverHiddenTablesTest {
         "create view shown as select from_unixtime(a) t, cast(null as string) n, rank() over (order by a) r from patterns where a in (1, 7) and current_user() <> ''");
     TestAccessControl rights = new TestAccessControl().allow("eve", "default/shown");
     assertThat(askElsewhere("eve", rights, "select t from default.shown"))
+        .isEqualTo("[[1970-01-01 18:00:01]]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "from_unixtime(a, 'dd.MM.yyyy HH:mm:ss')",
+        "cast(from_unixtime(a) as timestamp)",
+        "nvl(if(a > 0, from_unixtime(a), null), '')",
+        "unix_timestamp(concealed, 'yyyyMMdd')",
+        "date_format(concealed, 'yyyy-MM')",
+        "datediff(current_date, concealed)",
+        "date_sub(current_date, 1)"
+      })
+  void aColumnThatCoarsensNoLocalTimeLeavesTheViewInTheSessionsZone(String column) {
+    create(
+        "create or replace view whole as select from_unixtime(a) t, "
+            + column
+            + " c from patterns where a = 1");
+    TestAccessControl rights = new TestAccessControl().allow("eve", "default/whole");
+    assertThat(askElsewhere("eve", rights, "select t from default.whole"))
         .isEqualTo("[[1970-01-01 18:00:01]]");
   }
 

@@ -7,8 +7,13 @@ import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.context.TextSettings;
 import io.nyala.planner.logical.RelTypes;
 import io.nyala.planner.logical.SecureScan;
+import io.nyala.spi.type.DataType;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Aggregate;
@@ -28,14 +33,30 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
 import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexSubQuery;
+import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.type.SqlTypeName;
 
 /**
  * Finds out whether the session's time zone or database can change what a view selects: its
- * conditions, groups, windows or limits. A value that only reaches the result does not count. In
- * doubt, the answer is yes.
+ * conditions, groups, windows or limits. A computation on a column's local time counts too: the
+ * zone in which a date changes reveals the time of day. A whole time that only reaches the result
+ * does not count. In doubt, the answer is yes.
  */
 final class SessionInfluence {
+  /** The functions that apply the zone only after they have dropped parts of a zoneless column. */
+  private static final Set<String> SAFE_ON_ZONELESS_COLUMNS =
+      Set.of(
+          "add_months",
+          "cast_format",
+          "date_format",
+          "datediff",
+          "to_timestamp",
+          "to_unix_timestamp",
+          "unix_timestamp");
+
+  private static final Set<DataType> WHOLE_TIME_TYPES =
+      Set.of(DataType.STRING, DataType.TIMESTAMP, DataType.TIMESTAMPLOCALTZ);
+
   private final AnalysisContext context;
   private final boolean isZoneShifted;
   private boolean hasInfluencedField;
@@ -82,6 +103,7 @@ final class SessionInfluence {
         List<Integer> arguments = aggregate.getAggCallList().get(i).getArgList();
         output.set(aggregate.getGroupCount() + i, arguments.stream().anyMatch(input::get));
       }
+      changesSelection |= isZoneShifted && !output.isEmpty();
       return output;
     } else if (rel instanceof Sort sort) {
       changesSelection |=
@@ -147,8 +169,13 @@ final class SessionInfluence {
     if (!(value instanceof RexCall call)) {
       return value instanceof RexCorrelVariable && hasInfluencedField;
     }
+    Map<Boolean, List<RexNode>> operands =
+        call.getOperands().stream()
+            .collect(Collectors.partitioningBy(SessionInfluence::readsColumn));
+    boolean hasInfluencedColumn = isAnyInfluenced(operands.getOrDefault(true, List.of()), input);
     boolean isInfluenced =
-        isAnyInfluenced(call.getOperands(), input)
+        isAnyInfluenced(operands.getOrDefault(false, List.of()), input)
+            || hasInfluencedColumn
             || (isZoneShifted
                 && (call.getOperator().isDynamicFunction()
                     || Stream.concat(Stream.of(call), call.getOperands().stream())
@@ -161,7 +188,43 @@ final class SessionInfluence {
     }
     // The condition of a CASE can hide a value, as a mask does.
     changesSelection |= isInfluenced && call.getType().getSqlTypeName() == SqlTypeName.BOOLEAN;
+    changesSelection |=
+        isInfluenced && isZoneShifted && readsColumn(call) && mayCoarsen(call, hasInfluencedColumn);
     return isInfluenced;
+  }
+
+  private static boolean readsColumn(RexNode value) {
+    return value instanceof RexCall call
+            && !(call instanceof RexSubQuery || call instanceof RexOver)
+        ? call.getOperands().stream().anyMatch(SessionInfluence::readsColumn)
+        : !(value instanceof RexLiteral);
+  }
+
+  /** Returns whether the results of a call in several zones can tell more than one of them. */
+  private static boolean mayCoarsen(RexCall call, boolean hasInfluencedColumn) {
+    if (call.isA(SqlKind.CAST)) {
+      return !WHOLE_TIME_TYPES.contains(CallBuilder.typeOf(call));
+    }
+    String name = call.getOperator().getName().toLowerCase(Locale.ROOT);
+    if (call.isA(SqlKind.SCALAR_QUERY)
+        || (!hasInfluencedColumn && SAFE_ON_ZONELESS_COLUMNS.contains(name))) {
+      return false;
+    }
+    return switch (name) {
+      case "case", "coalesce", "if", "nvl" -> false;
+      case "date_format", "from_unixtime", "to_unix_timestamp", "unix_timestamp" ->
+          call.getOperands().size() > 1 && !isPatternOfWholeTime(call.getOperands().get(1));
+      default -> true;
+    };
+  }
+
+  private static boolean isPatternOfWholeTime(RexNode pattern) {
+    String text = pattern instanceof RexLiteral ? RexLiteral.stringValue(pattern) : null;
+    if (text == null) {
+      return false;
+    }
+    String letters = text.replaceAll("'[^']*'", " ");
+    return Stream.of("yy", "MM", "dd", "HH", "mm", "ss").allMatch(letters::contains);
   }
 
   private static boolean hasInstant(RelDataType type) {
