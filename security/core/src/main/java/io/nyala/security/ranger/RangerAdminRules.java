@@ -212,7 +212,7 @@ record RangerAdminRules(PrivilegeStore store, RightsChangeAudit audit, UserIdent
       DelegatedAuthors.setAuthor(policy, Optional.of(user.user()).filter(name -> isDelegated));
       old.ifPresent(stored -> DelegatedAuthors.inheritRules(stored, policy));
     }
-    DelegatedAuthors.bindAuthorToRules(policy);
+    DelegatedAuthors.moveToDescription(policy);
   }
 
   /** An expression can read every column of its table. */

@@ -9,8 +9,9 @@ import io.nyala.security.restriction.RestrictionEditor;
 import io.nyala.security.restriction.RestrictionRule;
 import io.nyala.security.restriction.RestrictionTarget;
 import io.nyala.server.rangermock.MockRangerAdmin;
+import io.nyala.spi.security.AccessContext;
+import io.nyala.spi.security.TablePolicy;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -149,6 +150,20 @@ final class RangerAdministrationTest {
   }
 
   @Test
+  void theDownloadTellsWhichRulesAreDelegated() {
+    lab.run("root", "grant all on database sales to user ann with grant option");
+    mask("ann", "ben");
+    assertThat(cardPolicyOf("ben").delegatedParts()).containsExactly("card");
+    mask("root", "abe");
+    assertThat(cardPolicyOf("ben").delegatedParts()).containsExactly("card");
+    assertThat(cardPolicyOf("abe").delegatedParts()).isEmpty();
+  }
+
+  private TablePolicy cardPolicyOf(String user) {
+    return lab.policies.accessControl().tablePolicy(new AccessContext(lab.session(user).identity(), "q", "s"), "sales", "t", List.of("card"));
+  }
+
+  @Test
   void anEditInRangerEndsTheControlOfTheAuthor() {
     lab.run("root", "grant all on database sales to user ann with grant option");
     mask("ann", "ben");
@@ -162,7 +177,7 @@ final class RangerAdministrationTest {
   void aMaskOfAnEarlierReleaseStaysWithItsEditor() {
     lab.run("root", "grant all on database sales to user ann, user cid with grant option");
     mask("ann", "ben");
-    editMaskInRanger("ann", policy -> policy.setOptions(new HashMap<>()));
+    editMaskInRanger("ann", policy -> policy.setDescription("created by SQL"));
     assertThatThrownBy(() -> mask("cid", "dan")).hasMessageContaining("may not change");
     mask("ann", "dan");
   }

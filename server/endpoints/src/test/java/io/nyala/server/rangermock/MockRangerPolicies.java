@@ -339,6 +339,6 @@ record MockRangerPolicies(MockRangerState state) {
                 policy ->
                     policy
                         .deepCopy()
-                        .remove(List.of("createdBy", "updatedBy", "createTime", "updateTime"))));
+                        .remove(List.of("createdBy", "updatedBy", "createTime", "updateTime", "options"))));
   }
 }

@@ -1,13 +1,21 @@
 package io.nyala.security.ranger.policy;
 
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.Sha256;
+import java.math.BigInteger;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
@@ -19,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records which delegated administrator wrote a row filter or mask policy. The policy admin sets
- * this option, or for a Ranger Admin the coordinator. A policy without it belongs to the
- * administrators of the platform or of a zone.
+ * this option; for a Ranger Admin see {@link #moveToDescription}. A policy without it belongs to
+ * the administrators of the platform or of a zone.
  */
 public final class DelegatedAuthors {
   private static final String OPTION = "nyala.author";
@@ -35,8 +43,15 @@ public final class DelegatedAuthors {
    */
   private static final String INHERITED_OPTION = "nyala.inherited";
 
-  /** Holds the digest of the rules to which the author applies; see {@link #bindAuthorToRules}. */
-  private static final String DIGEST_OPTION = "nyala.author.rules";
+  /**
+   * The digest of a policy's rules, the author, the editor, the author of the inherited rules, and
+   * one bit for each sorted rule that tells whether it is inherited.
+   */
+  private static final Pattern MARK =
+      Pattern.compile(
+          " ?\\[nyala rules=(\\p{XDigit}{64})(?: author=(?<author>\\S*))?(?: editor=(?<editor>\\S*))?(?: inherited=(?<former>\\S*) (?<bits>\\p{XDigit}+))? ]");
+
+  private static final int MAX_DESCRIPTION_LENGTH = 1024;
 
   /** The row filter, mask or exemption of one user, group or role. */
   record Rule(String kind, String name, String text) {
@@ -72,44 +87,90 @@ public final class DelegatedAuthors {
   private DelegatedAuthors() {}
 
   public static Optional<String> authorOf(RangerPolicy policy) {
-    return boundOptionOf(policy, OPTION);
-  }
-
-  private static Optional<String> boundOptionOf(RangerPolicy policy, String key) {
-    return optionOf(policy, key)
-        .filter(
-            user ->
-                optionOf(policy, DIGEST_OPTION)
-                    .map(digest -> digest.equals(digestOf(policy)))
-                    .orElse(true));
+    return optionOf(policy, OPTION)
+        .or(() -> markOf(policy).flatMap(mark -> userIn(mark, "author")));
   }
 
   /**
-   * Lets the author count only while the rules stay as they are. A Ranger Admin keeps the options
-   * when somebody edits a policy there, and an administrator's new rule must not count as
-   * delegated.
+   * Replaces the options by a mark in the description, because a Ranger Admin omits options from
+   * its downloads. The mark counts only while the rules stay as they are, so that a rule which an
+   * administrator adds on Ranger's pages is not delegated. Call it after {@link #setAuthor} or
+   * {@link #keepAuthor}.
    */
-  public static void bindAuthorToRules(RangerPolicy policy) {
-    if (optionOf(policy, OPTION).isPresent() || optionOf(policy, EDITOR_OPTION).isPresent()) {
-      Map<String, Object> options = new HashMap<>(policy.getOptions());
-      options.put(DIGEST_OPTION, digestOf(policy));
-      policy.setOptions(options);
+  public static void moveToDescription(RangerPolicy policy) {
+    StringBuilder fields = new StringBuilder();
+    optionOf(policy, OPTION).ifPresent(user -> fields.append(" author=" + escape(user)));
+    optionOf(policy, EDITOR_OPTION).ifPresent(user -> fields.append(" editor=" + escape(user)));
+    Optional<InheritedRules> inherited = inheritedRulesOf(policy);
+    if (inherited.isPresent()) {
+      List<String> keys = sortedKeysOf(policy);
+      BigInteger bits = BigInteger.ZERO;
+      for (Rule rule : inherited.get().rules()) {
+        bits = bits.setBit(Collections.binarySearch(keys, keyOf(rule)));
+      }
+      fields.append(" inherited=" + escape(inherited.get().author()) + " " + bits.toString(16));
+    }
+    if (fields.isEmpty()) {
+      return;
+    }
+    setAuthor(policy, Optional.empty());
+    policy.setDescription(
+        "%s [nyala rules=%s%s ]"
+            .formatted(Objects.toString(policy.getDescription(), ""), digestOf(policy), fields));
+    if (policy.getDescription().length() > MAX_DESCRIPTION_LENGTH) {
+      throw new NyalaException(
+          ErrorCode.DDL_FAILED,
+          "The description of policy "
+              + policy.getId()
+              + " has no room for the author. Shorten it in Ranger");
     }
   }
 
+  private static Optional<Matcher> markOf(RangerPolicy policy) {
+    return Optional.ofNullable(policy.getDescription())
+        .map(MARK::matcher)
+        .filter(mark -> mark.find() && mark.group(1).equals(digestOf(policy)));
+  }
+
+  private static String escape(String user) {
+    return user.replace("%", "%25").replace(" ", "%20");
+  }
+
+  private static Optional<String> userIn(Matcher mark, String field) {
+    return Optional.ofNullable(mark.group(field))
+        .map(user -> user.replace("%20", " ").replace("%25", "%"));
+  }
+
+  private static Optional<InheritedRules> inheritedRulesIn(Matcher mark, RangerPolicy policy) {
+    return userIn(mark, "former")
+        .map(
+            author -> {
+              List<String> keys = sortedKeysOf(policy);
+              BigInteger bits = new BigInteger(mark.group("bits"), 16);
+              Set<Rule> rules = rulesOf(policy);
+              rules.removeIf(rule -> !bits.testBit(Collections.binarySearch(keys, keyOf(rule))));
+              return new InheritedRules(author, rules);
+            });
+  }
+
+  /** A Ranger Admin may answer with its own spelling of a member's name. */
+  private static String keyOf(Rule rule) {
+    return rule.kind() + "\n" + rule.name().strip().toLowerCase(Locale.ROOT) + "\n" + rule.text();
+  }
+
+  private static List<String> sortedKeysOf(RangerPolicy policy) {
+    return rulesOf(policy).stream().map(DelegatedAuthors::keyOf).distinct().sorted().toList();
+  }
+
   private static String digestOf(RangerPolicy policy) {
-    return Sha256.hex(
-        PolicyJson.write(
-            rulesOf(policy).stream()
-                .map(rule -> rule.kind() + "\n" + rule.name() + "\n" + rule.text())
-                .sorted()
-                .toList()));
+    return Sha256.hex(PolicyJson.write(sortedKeysOf(policy)));
   }
 
   /** Returns the user whose rights the subqueries of a policy have. */
   public static Optional<String> editorOf(RangerPolicy policy) {
     return authorOf(policy)
-        .or(() -> boundOptionOf(policy, EDITOR_OPTION))
+        .or(() -> optionOf(policy, EDITOR_OPTION))
+        .or(() -> markOf(policy).flatMap(mark -> userIn(mark, "editor")))
         .or(() -> Optional.ofNullable(policy.getUpdatedBy()));
   }
 
@@ -135,7 +196,8 @@ public final class DelegatedAuthors {
   private static Optional<InheritedRules> inheritedRulesOf(RangerPolicy policy) {
     try {
       return optionOf(policy, INHERITED_OPTION)
-          .map(json -> PolicyJson.read(json, InheritedRules.class));
+          .map(json -> PolicyJson.read(json, InheritedRules.class))
+          .or(() -> markOf(policy).flatMap(mark -> inheritedRulesIn(mark, policy)));
     } catch (IllegalStateException unreadable) {
       return Optional.of(new InheritedRules("", rulesOf(policy)));
     }
@@ -189,11 +251,17 @@ public final class DelegatedAuthors {
     Map<String, Object> options =
         new HashMap<>(Objects.requireNonNullElse(policy.getOptions(), Map.of()));
     options.remove(OPTION);
-    options.remove(DIGEST_OPTION);
     options.remove(EDITOR_OPTION);
     options.remove(INHERITED_OPTION);
     if (Objects.requireNonNullElse(policy.getPolicyType(), 0) != RangerPolicy.POLICY_TYPE_ACCESS) {
       user.ifPresent(name -> options.put(key, name));
+    }
+    if (policy.getDescription() != null) {
+      // Removing a mark can join the text around it to another one.
+      policy.setDescription(
+          MARK.matcher(policy.getDescription())
+              .replaceAll("")
+              .replace("[nyala rules=", "(nyala rules="));
     }
     policy.setOptions(options);
   }
