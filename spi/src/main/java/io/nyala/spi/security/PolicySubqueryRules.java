@@ -31,6 +31,14 @@ public interface PolicySubqueryRules {
   boolean isReadableByPolicies(TableName table);
 
   /**
+   * Returns whether the names of editors are authentic. Otherwise a delegated rule needs both its
+   * author's right and {@link #isReadableByPolicies}.
+   */
+  default boolean trustsEditors() {
+    return true;
+  }
+
+  /**
    * Returns the identity of the policy editor who wrote a row filter or mask. The subqueries of
    * that filter or mask may read the tables that the editor may read.
    *

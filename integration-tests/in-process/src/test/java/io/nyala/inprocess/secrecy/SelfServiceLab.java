@@ -40,7 +40,7 @@ final class SelfServiceLab implements AutoCloseable {
                 "nyala.policy.poll.interval",
                 "100",
                 "nyala.policy.lookup.tables",
-                withRanger ? "sales.nested,sales.rowed" : "hr.codes"),
+                withRanger ? "sales.nested,sales.rowed,hr.lent" : "hr.codes"),
             withRanger);
     server =
         new LocalServer(

@@ -20,6 +20,22 @@ final class SelfServiceWithRangerTest extends SelfServiceTest {
         .contains("Add the table to nyala.policy.lookup.tables");
   }
 
+  @Test
+  void aSubqueryEndsWithTheRightOfItsAuthor() {
+    lab.create("borrowing");
+    lab.run(
+        "admin",
+        "create view hr.lent as select 'secret' code",
+        "grant select on hr.lent to user etl");
+    lab.run(
+        "etl",
+        "create mask on sales.borrowing (ssn) to user sam using ((select max(code) from hr.lent))");
+    String query = "select ssn from sales.borrowing";
+    assertThat(lab.run("sam", query)).contains("secret");
+    lab.run("admin", "revoke select on hr.lent from user etl");
+    assertThat(lab.ask("sam", query).error()).contains("cannot be evaluated");
+  }
+
   @Override
   void aSubqueryNeverGainsTheRightsOfAnotherEditor() {}
 

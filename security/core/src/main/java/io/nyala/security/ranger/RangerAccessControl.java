@@ -8,6 +8,7 @@ import io.nyala.security.ranger.DecisionCache.TableRead;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicySet;
 import io.nyala.security.ranger.policy.SystemDatabasePolicies;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
@@ -193,10 +194,7 @@ public final class RangerAccessControl implements AccessControl {
                 engine
                     .lastEditorOf(policy)
                     .ifPresent(editor -> columns.forEach(column -> editors.put(column, editor))));
-    // A Ranger Admin lets the editor of a policy write any name into its options.
-    if (engine.policySet().recordsEditors()) {
-      editors.putAll(filterAndMasks.delegatedAuthors());
-    }
+    editors.putAll(filterAndMasks.delegatedAuthors());
     return editors;
   }
 
@@ -392,7 +390,27 @@ public final class RangerAccessControl implements AccessControl {
   /** Returns the rules that decide which tables a subquery in a row filter or mask may read. */
   @Override
   public PolicySubqueryRules policySubqueryRules() {
-    return subqueryRules;
+    return policies.current().filter(engine -> engine.policySet().recordsEditors()).isPresent()
+        ? subqueryRules
+        : new UntrustedEditors(subqueryRules);
+  }
+
+  /** A Ranger Admin lets the editor of a policy name anybody as its author. */
+  private record UntrustedEditors(PolicySubqueryRules rules) implements PolicySubqueryRules {
+    @Override
+    public boolean trustsEditors() {
+      return false;
+    }
+
+    @Override
+    public boolean isReadableByPolicies(TableName table) {
+      return rules.isReadableByPolicies(table);
+    }
+
+    @Override
+    public Optional<UserIdentity> editorIdentity(String name) {
+      return rules.editorIdentity(name);
+    }
   }
 
   /** Signs a decision with an HMAC, so that executors can verify that a scan is authorized. */

@@ -249,7 +249,10 @@ public final class TableExpander {
   private void requirePolicyMayRead(TableSnapshot table) {
     PolicySubqueryRules subqueryRules =
         analysisContext.plannerContext().accessControl().policySubqueryRules();
-    String editor = analysisContext.lastEditorOfPolicy().name();
+    String editor =
+        subqueryRules.trustsEditors() || subqueryRules.isReadableByPolicies(table.name())
+            ? analysisContext.lastEditorOfPolicy().name()
+            : "";
     boolean isDelegated = analysisContext.lastEditorOfPolicy().isDelegated();
     String database = table.name().database();
     boolean isListed = !isDelegated && subqueryRules.isReadableByPolicies(table.name());
