@@ -337,7 +337,9 @@ public final class PrivilegeStore {
             }
             RangerAdminRules.requireRoles(
                 downloadPolicyEngine(), Stream.concat(roles.stream(), request.getRoles().stream()));
-            requests.addMembers(plainClient(actingUser), roles.iterator().next(), request);
+            if (!requests.createMembers(plainClient(actingUser), request)) {
+              throw e;
+            }
             send.run();
           }
         });

@@ -148,9 +148,26 @@ record RangerAdminRules(PrivilegeStore store, RightsChangeAudit audit, UserIdent
           if (Objects.requireNonNullElse(policy.getPolicyType(), 0)
               != RangerPolicy.POLICY_TYPE_ACCESS) {
             prepareRestriction(kind, policy);
+          } else {
+            var unused = readUnchanged(kind, policy);
           }
           send.run();
+          if (kind == WriteKind.DELETE && policy.getVersion() != null) {
+            store.actingAs(user).restoreIfOutdated(policy);
+          }
         });
+  }
+
+  /** Returns the stored policy. Throws a conflict if it has changed since the caller read it. */
+  private Optional<RangerPolicy> readUnchanged(WriteKind kind, RangerPolicy policy) {
+    if (kind == WriteKind.CREATE) {
+      return Optional.empty();
+    }
+    RangerPolicy stored = store.actingAs(user).readPolicy(policy.getId());
+    if (policy.getVersion() != null && !policy.getVersion().equals(stored.getVersion())) {
+      throw RangerRefusals.conflictError();
+    }
+    return Optional.of(stored);
   }
 
   private void runAudited(
@@ -179,15 +196,7 @@ record RangerAdminRules(PrivilegeStore store, RightsChangeAudit audit, UserIdent
   private void prepareRestriction(WriteKind kind, RangerPolicy policy) {
     boolean isAdministrator = store.isAdministrator(user);
     PolicyEngine engine = store.downloadPolicyEngine();
-    Optional<RangerPolicy> old =
-        kind == WriteKind.CREATE
-            ? Optional.empty()
-            : Optional.of(store.actingAs(user).readPolicy(policy.getId()));
-    if (old.isPresent()
-        && policy.getVersion() != null
-        && !Objects.equals(old.get().getVersion(), policy.getVersion())) {
-      throw RangerRefusals.conflictError();
-    }
+    Optional<RangerPolicy> old = readUnchanged(kind, policy);
     boolean isDelegated =
         !isAdministrator
             && (hasExpression(policy)

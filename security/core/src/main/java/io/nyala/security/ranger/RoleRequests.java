@@ -4,14 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.nyala.security.ranger.client.PolicyAdminClient;
 import io.nyala.security.ranger.client.PublicApiClient;
 import io.nyala.security.ranger.client.RangerRefusals;
-import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerRole;
 import org.apache.ranger.plugin.model.RangerRole.RoleMember;
 import org.apache.ranger.plugin.util.GrantRevokeRoleRequest;
@@ -103,20 +102,30 @@ record RoleRequests(
                     : ", or the role does not exist"));
   }
 
-  /** Adds users and groups by an update of the role, the only request that creates unknown ones. */
-  void addMembers(PublicApiClient api, String name, GrantRevokeRoleRequest grant) {
-    RangerRole role = PolicyJson.mapper().convertValue(read(name), RangerRole.class);
-    role.setUsers(withMembers(role.getUsers(), grant.getUsers()));
-    role.setGroups(withMembers(role.getGroups(), grant.getGroups()));
-    api.updateRole(role);
+  /**
+   * Creates unknown users and groups as members of a temporary role. Ranger's roles have no
+   * versions, so an update of the granted role could undo a simultaneous REVOKE.
+   *
+   * @return false if the user may not create roles
+   */
+  boolean createMembers(PublicApiClient api, GrantRevokeRoleRequest grant) {
+    RangerRole role = new RangerRole();
+    role.setName("nyala_new_members_" + UUID.randomUUID());
+    role.setUsers(toMembers(grant.getUsers()));
+    role.setGroups(toMembers(grant.getGroups()));
+    try {
+      api.createRole(role);
+    } catch (NyalaException e) {
+      if (e.code() != ErrorCode.ACCESS_DENIED) {
+        throw e;
+      }
+      return false;
+    }
+    sendToRanger(server -> server.change("DELETE", pathOfRole(role.getName()), null));
+    return true;
   }
 
-  private static List<RoleMember> withMembers(List<RoleMember> members, Set<String> names) {
-    return Stream.concat(
-            members.stream(),
-            names.stream()
-                .filter(name -> members.stream().noneMatch(member -> name.equals(member.getName())))
-                .map(name -> new RoleMember(name, false)))
-        .toList();
+  private static List<RoleMember> toMembers(Set<String> names) {
+    return names.stream().map(name -> new RoleMember(name, false)).toList();
   }
 }

@@ -115,6 +115,7 @@ final class RangerAdministrationTest {
     lab.run("root", "create role r");
     lab.run("root", "grant role r to group ben with admin option");
     assertThat(lab.run("root", "show principals r")).containsExactly("ben|GROUP|true||USER|0");
+    assertThat(lab.api().listRoles()).hasSize(1);
     mask("root", "cid");
     lab.assertFails("ann", "grant select on sales.t to user dan", "wait for usersync");
     lab.run("ann", "revoke select on sales.t from user dan");
@@ -134,11 +135,48 @@ final class RangerAdministrationTest {
   }
 
   @Test
-  void anOverwrittenChangeIsReported() {
+  void anOutdatedPolicyIsNotWritten() {
     RangerPolicy outdated = lab.api().findPolicies(Map.of("policyName", "t")).get(0);
     lab.run("root", "revoke select on sales.t from user owner");
     assertThatThrownBy(() -> lab.api().updatePolicy(outdated))
-        .hasMessageContaining("has overwritten");
+        .hasMessageContaining("Somebody else changed");
+    assertThat(lab.api().readPolicy(outdated.getId()).getVersion())
+        .isEqualTo(outdated.getVersion() + 1);
+  }
+
+  @Test
+  void aSimultaneousRevokeStays() {
+    lab.run("root", "grant all on sales.t to user ann");
+    lab.ranger.editBeforeNextWrite(policy -> policy.withArray("/policyItems/0/users").remove(0));
+    assertThat(lab.mayReadTable("root", "t")).isTrue();
+    lab.run("root", "revoke select on sales.t from user ann");
+    assertThat(List.of("root", "ann")).noneMatch(user -> lab.mayReadTable(user, "t"));
+  }
+
+  private void maskSimultaneously(String user) {
+    lab.ranger.editBeforeNextWrite(
+        policy -> policy.withArray("/dataMaskPolicyItems/0/users").add(user));
+  }
+
+  @Test
+  void aSimultaneousMaskStays() {
+    mask("root", "ann");
+    maskSimultaneously("ben");
+    assertThat(editor("root").remove(List.of(new Grantee(Grantee.Kind.USER, "ann")), false))
+        .isEmpty();
+    maskSimultaneously("cid");
+    mask("root", "dan");
+    assertThat(List.of("ann", "ben", "cid", "dan"))
+        .filteredOn(user -> cardPolicyOf(user).hasOwnRules())
+        .containsExactly("ben", "cid", "dan");
+  }
+
+  @Test
+  void anOverwrittenChangeIsReported() {
+    mask("root", "ann");
+    maskSimultaneously("ben");
+    maskSimultaneously("cid");
+    assertThatThrownBy(() -> mask("root", "dan")).hasMessageContaining("have overwritten");
   }
 
   @Test
@@ -160,7 +198,13 @@ final class RangerAdministrationTest {
   }
 
   private TablePolicy cardPolicyOf(String user) {
-    return lab.policies.accessControl().tablePolicy(new AccessContext(lab.session(user).identity(), "q", "s"), "sales", "t", List.of("card"));
+    return lab.policies
+        .accessControl()
+        .tablePolicy(
+            new AccessContext(lab.session(user).identity(), "q", "s"),
+            "sales",
+            "t",
+            List.of("card"));
   }
 
   @Test

@@ -18,15 +18,18 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -61,6 +64,7 @@ public final class MockRangerAdmin implements AutoCloseable {
   private final Map<String, String> usersByCookie = new HashMap<>();
   private ObjectNode tags = JSON.createObjectNode().put("tagVersion", 1);
   private ObjectNode userStore = JSON.createObjectNode().put("userStoreVersion", 1);
+  private final Queue<Consumer<ObjectNode>> simultaneousEdits = new ArrayDeque<>();
   private boolean isDeleted;
   private boolean isDisabled;
   private boolean letsOwnersGrant;
@@ -111,6 +115,11 @@ public final class MockRangerAdmin implements AutoCloseable {
   /** Fails the next updates as if each had met a simultaneous one. */
   public synchronized void failUpdates(int count) {
     state.pendingConflicts = count;
+  }
+
+  /** Lets somebody else edit a policy just before the next request replaces or deletes it. */
+  public synchronized void editBeforeNextWrite(Consumer<ObjectNode> edit) {
+    simultaneousEdits.add(edit);
   }
 
   /** Sets the download of tags. A key in {@code tags} may differ from the tag's id. */
@@ -220,7 +229,15 @@ public final class MockRangerAdmin implements AutoCloseable {
       return new MockRangerRoles(state).answer(request, path.substring((API + "/roles").length()));
     }
     if (path.matches(API + "/policy(/\\d+)?")) {
+      if (request.method().matches("PUT|DELETE") && !simultaneousEdits.isEmpty()) {
+        ObjectNode policy = state.policies.get(Long.valueOf(path.replaceAll(".*/", ""))).deepCopy();
+        simultaneousEdits.remove().accept(policy);
+        policies.store(policy, "Admin");
+      }
       return policies.answer(request, path.substring((API + "/policy").length()));
+    }
+    if (path.startsWith("/service/plugins/policy/")) {
+      return policies.readVersion(request, path.substring("/service/plugins/policy/".length()));
     }
     if (path.matches("/service/plugins/secure/services/(grant|revoke)/" + state.service)) {
       return new MockRangerGrants(state, policies, !letsOwnersGrant)

@@ -125,6 +125,7 @@ record MockRangerPolicies(MockRangerState state) {
       }
       requireRight(request.user(), policy);
       state.policies.remove(id);
+      addToHistory(policy.put("version", policy.get("version").asLong() + 1));
       state.policyVersion++;
       throw new MockRangerRefusal(204, "");
     }
@@ -324,7 +325,18 @@ record MockRangerPolicies(MockRangerState state) {
     MockRangerJson.omitEmpty(policy);
     state.policies.put(policy.get("id").asLong(), policy);
     state.policyVersion++;
+    addToHistory(policy);
     return policy;
+  }
+
+  private void addToHistory(ObjectNode policy) {
+    state.history.put(policy.get("id") + "/version/" + policy.get("version"), policy.deepCopy());
+  }
+
+  JsonNode readVersion(MockRangerRequest request, String key) {
+    check(state.history.containsKey(key), 400, "No Policy found for given version.");
+    requireRight(request.user(), state.history.get(key));
+    return state.history.get(key);
   }
 
   ArrayNode download(String service, Predicate<String> isZone) {
@@ -339,6 +351,8 @@ record MockRangerPolicies(MockRangerState state) {
                 policy ->
                     policy
                         .deepCopy()
-                        .remove(List.of("createdBy", "updatedBy", "createTime", "updateTime", "options"))));
+                        .remove(
+                            List.of(
+                                "createdBy", "updatedBy", "createTime", "updateTime", "options"))));
   }
 }

@@ -21,6 +21,10 @@ final class MockRangerState {
   final Map<String, ObjectNode> zones = new TreeMap<>();
   final Set<String> unknownNames = new HashSet<>();
   final Set<String> omittedSettings = new HashSet<>(Set.of(MockRangerAdmin.SERVICE_ADMINISTRATORS));
+
+  /** The versions of policies, by {@code ID/version/NUMBER}. */
+  final Map<String, ObjectNode> history = new TreeMap<>();
+
   long lastId;
   long policyVersion = 1;
   long roleVersion = 1;

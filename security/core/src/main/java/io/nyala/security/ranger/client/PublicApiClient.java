@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerRole;
 import org.apache.ranger.plugin.model.RangerSecurityZone;
@@ -113,19 +114,79 @@ public final class PublicApiClient {
         WriteKind.UPDATE_KEEPING_EDITOR, policy, () -> replace(policy, "?keepAuthor=true"));
   }
 
-  /** A Ranger Admin accepts an outdated version. Only its answer shows that a change was lost. */
+  /**
+   * A Ranger Admin accepts an outdated version. If its answer shows that, the overwritten version
+   * is put back, and the caller gets a conflict.
+   */
   private void replace(RangerPolicy policy, String query) {
-    long stored =
-        verifiedClient()
-            .change("PUT", API + "/policy/" + policy.getId() + query, policy)
-            .path("version")
-            .asLong();
+    long stored = put(policy, query);
     if (policy.getVersion() != null && stored > policy.getVersion() + 1) {
-      throw new NyalaException(
-          ErrorCode.OUTCOME_UNKNOWN,
-          "The change is stored, but it has overwritten a simultaneous change of policy %d. Look at version %d of that policy in Ranger, and repeat its change"
-              .formatted(policy.getId(), stored - 1));
+      try {
+        if (readVersion(policy.getId(), stored - 1)
+            .filter(lost -> put(lost, "") == stored + 1)
+            .isEmpty()) {
+          throw RangerRefusals.conflictError();
+        }
+      } catch (NyalaException e) {
+        throw overwrittenError(policy, e);
+      }
+      throw RangerRefusals.conflictError();
     }
+  }
+
+  /** Returns the new version. */
+  private long put(RangerPolicy policy, String query) {
+    return verifiedClient()
+        .change("PUT", API + "/policy/" + policy.getId() + query, policy)
+        .path("version")
+        .asLong();
+  }
+
+  /**
+   * Creates a policy again, and throws a conflict, if a Ranger Admin has deleted a later version
+   * than the given one. Ranger's history has the deleted content as one more version.
+   */
+  public void restoreIfOutdated(RangerPolicy deleted) {
+    try {
+      Optional<RangerPolicy> lost =
+          Stream.iterate(deleted.getVersion() + 2, version -> version + 1)
+              .map(version -> readVersion(deleted.getId(), version))
+              .takeWhile(Optional::isPresent)
+              .map(Optional::orElseThrow)
+              .reduce((earlier, later) -> later);
+      if (lost.isEmpty()) {
+        return;
+      }
+      lost.get().setId(null);
+      lost.get().setGuid(null);
+      lost.get().setVersion(null);
+      verifiedClient().change("POST", API + "/policy", lost.get());
+    } catch (NyalaException e) {
+      throw overwrittenError(deleted, e);
+    }
+    throw RangerRefusals.conflictError();
+  }
+
+  private Optional<RangerPolicy> readVersion(long id, long version) {
+    try {
+      JsonNode found =
+          verifiedClient()
+              .call("GET", "/service/plugins/policy/" + id + "/version/" + version, null);
+      return Optional.of(PolicyJson.mapper().convertValue(found, RangerPolicy.class));
+    } catch (NyalaException e) {
+      if (!RangerRefusals.says(e, "No Policy found for given version")) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private static NyalaException overwrittenError(RangerPolicy policy, NyalaException cause) {
+    return new NyalaException(
+        ErrorCode.OUTCOME_UNKNOWN,
+        "The change may have overwritten a simultaneous change of policy %d. Look at the versions after %d of that policy in Ranger, and repeat their changes"
+            .formatted(policy.getId(), policy.getVersion()),
+        cause);
   }
 
   public RangerPolicy readPolicy(long id) {
