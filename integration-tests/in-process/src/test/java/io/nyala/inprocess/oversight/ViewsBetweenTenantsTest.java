@@ -7,13 +7,21 @@ import io.nyala.engine.testing.TestCluster;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.inprocess.secrecy.PolicyServices;
 import io.nyala.inprocess.secrecy.StatementOutcome;
+import io.nyala.server.access.TenantAwareAccess;
 import io.nyala.server.operation.Operation;
+import io.nyala.server.statement.StatementContext;
+import io.nyala.spi.catalog.CatalogSnapshot;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.security.AccessContext;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -199,6 +207,42 @@ final class ViewsBetweenTenantsTest {
     createViews();
     run("ann", MASK, "drop table a.source#");
     assertDenied("bob", "b.m#", "b.on_m#");
+  }
+
+  @Test
+  void theSourcesOfAMaterializedViewAreResolvedOnceForAllColumns() {
+    run("ann", SHARE);
+    run("bob", "create materialized view b.m# as select id, s from a.source#");
+    Function<TableName, Optional<TableSnapshot>> tables =
+        cluster.server.storage().catalog().metastore()::table;
+    List<Object> lookups = new ArrayList<>();
+    CatalogSnapshot catalog =
+        (CatalogSnapshot)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {CatalogSnapshot.class},
+                (proxy, method, arguments) -> {
+                  lookups.add(arguments[0]);
+                  return tables.apply((TableName) arguments[0]);
+                });
+    Function<String, StatementContext> contextOf =
+        user ->
+            new StatementContext(
+                null,
+                new AccessContext(TenantCluster.identity(user), "q", "s"),
+                new TenantAwareAccess(
+                    cluster.policies.enforcement().accessControl(),
+                    cluster.server.tenants(),
+                    text -> text),
+                catalog,
+                null,
+                null,
+                null);
+    TableSnapshot view = tables.apply(new TableName("b", numbered("m#"))).orElseThrow();
+
+    assertThat(contextOf.apply("bob").mayReadAllData(view)).isTrue();
+    assertThat(lookups).containsExactly(new TableName("a", numbered("source#")));
+    assertThat(contextOf.apply("uma").selectable(view, view.allColumns())).isEmpty();
   }
 
   @Test

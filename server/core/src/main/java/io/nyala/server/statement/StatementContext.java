@@ -504,13 +504,26 @@ public record StatementContext(
   }
 
   /**
-   * Returns whether the user may read a column. A user who may read a column may also see its
-   * statistics, unless a row filter or mask applies to the table.
+   * Returns those of the columns that the user may read. A user who may read a column may also see
+   * its statistics, unless a row filter or mask applies to the table.
    */
-  public boolean maySelect(TableSnapshot table, String column) {
-    return accessControl.isAllowed(access, request(AccessAction.SELECT, table, column))
-        && ViewSources.storedReadsOf(table, snapshot, accessControl).stream()
-            .allMatch(viewShares()::allows);
+  public List<String> selectable(TableSnapshot table, List<Column> columns) {
+    List<String> names =
+        columns.stream()
+            .map(Column::name)
+            .filter(
+                name -> accessControl.isAllowed(access, request(AccessAction.SELECT, table, name)))
+            .toList();
+    // This check parses a materialized view and the views below it.
+    return names.isEmpty()
+            || ViewSources.storedReadsOf(table, snapshot, accessControl).stream()
+                .allMatch(viewShares()::allows)
+        ? names
+        : List.of();
+  }
+
+  public boolean maySelect(TableSnapshot table, List<Column> columns) {
+    return selectable(table, columns).size() == columns.size();
   }
 
   public ViewShares viewShares() {
@@ -552,13 +565,15 @@ public record StatementContext(
    * check is not audited.
    */
   public boolean mayReadAllData(TableSnapshot table) {
-    return !hasRowFilterOrMask(table)
-        && table.allColumns().stream().allMatch(column -> maySelect(table, column.name()));
+    return !hasRowFilterOrMask(table) && maySelect(table, table.allColumns());
   }
 
   /** Returns the columns that the user may read, but only masked. EXPLAIN names them too. */
   public List<String> maskedColumns(TableSnapshot table) {
-    return policy(table).masks().keySet().stream().filter(name -> maySelect(table, name)).toList();
+    Set<String> masked = policy(table).masks().keySet();
+    return selectable(
+        table,
+        table.allColumns().stream().filter(column -> masked.contains(column.name())).toList());
   }
 
   /** Returns the row filter and the masks that the user has on a table. */
@@ -609,8 +624,7 @@ public record StatementContext(
    * Returns whether {@link #requirePartitionNameAccess} would succeed. This check is not audited.
    */
   public boolean maySeePartitionNames(TableSnapshot table) {
-    return table.partitionColumns().stream().allMatch(key -> maySelect(table, key.name()))
-        && !policyHidesPartitionValues(table);
+    return maySelect(table, table.partitionColumns()) && !policyHidesPartitionValues(table);
   }
 
   private boolean policyHidesPartitionValues(TableSnapshot table) {

@@ -52,11 +52,7 @@ record ColumnStatsListing(StatisticsStore store) {
     }
     List<Column> visible = DescribeStatements.visibleColumns(context, table, table.allColumns());
     boolean isRestricted = context.hasRowFilterOrMask(table);
-    List<String> readable =
-        visible.stream()
-            .map(Column::name)
-            .filter(name -> !isRestricted && context.maySelect(table, name))
-            .toList();
+    List<String> readable = isRestricted ? List.of() : context.selectable(table, visible);
     return CatalogStatementFactory.rows(
         SCHEMA,
         rows -> {

@@ -168,7 +168,8 @@ final class DescribeStatements {
           rows -> rows.add(column.name(), column.type().hiveName(), "from deserializer"));
     }
     Optional<PartitionSnapshot> partition = authorizedPartition(context, table, statement);
-    boolean maySeeStatistics = !context.hasRowFilterOrMask(table) && context.maySelect(table, name);
+    boolean maySeeStatistics =
+        !context.hasRowFilterOrMask(table) && context.maySelect(table, List.of(column));
     return CatalogStatementFactory.rows(
         TextRows.stringSchema("column_property", "value"),
         rows ->

@@ -174,11 +174,7 @@ public final class VisibleTables {
       }
       return Map.of();
     }
-    List<String> readableColumns =
-        table.columns().stream()
-            .map(Column::name)
-            .filter(column -> context.maySelect(table, column))
-            .toList();
+    List<String> readableColumns = context.selectable(table, table.columns());
     return statistics.mergedColumnStatistics(table, partitions, readableColumns);
   }
 

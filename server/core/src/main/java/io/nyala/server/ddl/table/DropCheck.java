@@ -52,10 +52,7 @@ public final class DropCheck {
 
   /** A job that only cleans up needs no SELECT, unless it could reach the files afterwards. */
   private static boolean freesDeniedColumns(StatementContext context, TableSnapshot table) {
-    long readable =
-        table.allColumns().stream()
-            .filter(column -> context.maySelect(table, column.name()))
-            .count();
+    int readable = context.selectable(table, table.allColumns()).size();
     if (readable == table.allColumns().size()) {
       return false;
     }
