@@ -10,10 +10,10 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.session.ChangeGate;
-import io.nyala.storage.metastore.edit.TableEditor;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,15 +35,15 @@ public final class PolicyColumnRecorder {
       long policyVersion) {}
 
   private final AccessControl policies;
-  private final TableEditor editor;
+  private final Consumer<TableSnapshot> writer;
 
   /** The attempts that are running or wrote nothing. Each costs a pass over all policies. */
   private final Cache<Attempt, Boolean> attempts =
       Caffeine.newBuilder().maximumSize(10_000).expireAfterWrite(Duration.ofMinutes(10)).build();
 
-  public PolicyColumnRecorder(AccessControl policies, TableEditor editor) {
+  public PolicyColumnRecorder(AccessControl policies, Consumer<TableSnapshot> writer) {
     this.policies = policies;
-    this.editor = editor;
+    this.writer = writer;
   }
 
   /**
@@ -74,7 +74,7 @@ public final class PolicyColumnRecorder {
         boolean unused =
             ChangeGate.ALLOW_ALL.runAsCurrentGate(
                 () -> {
-                  editor.recordPolicyColumns(table);
+                  writer.accept(table);
                   return true;
                 });
         attempts.invalidate(attempt);
@@ -83,6 +83,10 @@ public final class PolicyColumnRecorder {
       if (e.code() == ErrorCode.CANCELED) {
         attempts.invalidate(attempt);
         throw new NyalaException(e.code(), "The statement was cancelled", e);
+      }
+      if (e.code() == ErrorCode.TIMED_OUT) {
+        attempts.invalidate(attempt); // The table is being written, so the next read tries again.
+        return;
       }
       LOG.warn(
           "Cannot record the columns of the protected table {}. List them in its property {}",

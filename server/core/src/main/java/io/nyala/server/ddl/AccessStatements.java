@@ -53,7 +53,6 @@ import io.nyala.spi.security.TagPolicies;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.local.LocalDirectories;
-import io.nyala.storage.metastore.edit.TableEditor;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,6 +62,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
@@ -146,8 +146,10 @@ public final class AccessStatements {
 
   /** Registers the statements about masks and row filters, and SHOW ACCESS. */
   void addRestrictionsTo(
-      StatementRegistry table, ExpressionChecks expressions, TableEditor tables) {
-    new RestrictionStatements(privilegeStore, this, expressions, tables).addTo(table);
+      StatementRegistry table,
+      ExpressionChecks expressions,
+      Consumer<TableSnapshot> policyColumnWriter) {
+    new RestrictionStatements(privilegeStore, this, expressions, policyColumnWriter).addTo(table);
   }
 
   private void registerRoleStatements(Section section) {

@@ -21,11 +21,11 @@ import io.nyala.server.statement.RunningQueries;
 import io.nyala.server.statement.SiteDefaults;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.write.StorageLimits;
+import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.storage.metastore.edit.CatalogEditor;
-import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.service.CatalogEditors;
 import io.nyala.storage.service.CommitServices;
 import io.nyala.storage.service.FileServices;
@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -45,7 +46,7 @@ public final class CatalogStatements {
   private final TableChangeCompiler changeCompiler;
   private final AccessStatements accessStatements;
   private final BiPredicate<String, SecurableObject> owns;
-  private final TableEditor tableEditor;
+  private final Consumer<TableSnapshot> policyColumnWriter;
   private final SessionStatements sessionStatements;
   private final InspectionStatements inspectionStatements;
   private final FunctionStatements functionStatements;
@@ -86,7 +87,8 @@ public final class CatalogStatements {
                 : object instanceof DatabaseObject database
                     && catalog.metastore().owners().ownsDatabase(user, database.database());
     CatalogEditor editor = editors.catalogEditor();
-    this.tableEditor = editors.tableEditor();
+    this.policyColumnWriter =
+        table -> editors.tableEditor().recordPolicyColumns(table, commits.locks());
     ResourceAccess resources = new ResourceAccess(fileServices);
     SiteDefaults defaults = new SiteDefaults(fileServices.hdfs().configuration()::get);
     this.sessionStatements =
@@ -182,8 +184,12 @@ public final class CatalogStatements {
     functionStatements.addTo(table, expressions);
     inspectionStatements.addTo(table);
     accessStatements.addTo(table, owns);
-    accessStatements.addRestrictionsTo(table, expressions, tableEditor);
+    accessStatements.addRestrictionsTo(table, expressions, policyColumnWriter);
     sessionStatements.addTo(table);
     impalaStatements.addTo(table);
+  }
+
+  public Consumer<TableSnapshot> policyColumnWriter() {
+    return policyColumnWriter;
   }
 }

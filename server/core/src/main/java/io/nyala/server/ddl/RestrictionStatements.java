@@ -36,11 +36,11 @@ import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
-import io.nyala.storage.metastore.edit.TableEditor;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Compiles the statements about masks and row filters. They look nothing up before they run,
@@ -50,7 +50,7 @@ record RestrictionStatements(
     PrivilegeStore store,
     AccessStatements grants,
     ExpressionChecks expressions,
-    TableEditor tables) {
+    Consumer<TableSnapshot> policyColumnWriter) {
   void addTo(StatementRegistry table) {
     Section section = table.section(RIGHTS);
     section
@@ -162,7 +162,7 @@ record RestrictionStatements(
       return;
     }
     try {
-      tables.recordPolicyColumns(table);
+      policyColumnWriter.accept(table);
     } catch (NyalaException e) {
       scope
           .listener()

@@ -155,7 +155,8 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     this.editors = editors;
     this.accessControl = new OwnRowsAccess(accessControl, catalog.metastore().systemTables());
     this.protectedTables = new ProtectedTables(accessControl);
-    this.policyColumns = new PolicyColumnRecorder(accessControl, editors.tableEditor());
+    this.policyColumns =
+        new PolicyColumnRecorder(accessControl, catalogStatements.policyColumnWriter());
     this.storedData =
         new StoredDataAccess.Lookups(
             accessControl, catalog.metastore(), remoteAccess, fileServices);

@@ -15,10 +15,13 @@ import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.session.ChangeGate;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.spi.source.SortProperty;
 import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.metastore.MetastoreLocks;
+import io.nyala.storage.metastore.TableLock;
 import io.nyala.storage.metastore.client.CatalogChangeTracer;
 import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.MetastoreCall;
@@ -37,6 +40,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -156,8 +160,28 @@ public final class TableEditor {
   /**
    * Stores the columns of a Hive table in {@link ColumnHistory#PROPERTY}, unless the property has
    * changed since the snapshot. Keeps the user and the time of the table's last change.
+   *
+   * <p>The metastore replaces the whole table, which must undo no other change. A lock keeps Hive
+   * and Nyala out, and a metastore of Hive 4 also compares the time of the last change.
+   *
+   * @throws NyalaException TIMED_OUT at once if the table is being written
    */
-  public void recordPolicyColumns(TableSnapshot seen) {
+  public void recordPolicyColumns(TableSnapshot seen, MetastoreLocks locks) {
+    Map<TableName, TableLock> wanted = Map.of(seen.name(), TableLock.EXCLUSIVE_WRITE);
+    String purpose = "policy-columns-" + UUID.randomUUID();
+    CancellationToken cancellation = CancellationToken.checkingThreadInterrupt();
+    long lock =
+        seen.transactionalType() == TransactionalType.NONE
+            ? locks.acquire(wanted, purpose, cancellation, 0)
+            : locks.acquireEvenIfLockingDisabled(wanted, purpose, cancellation, 0);
+    try {
+      storePolicyColumns(seen);
+    } finally {
+      locks.release(lock);
+    }
+  }
+
+  private void storePolicyColumns(TableSnapshot seen) {
     TableName name = seen.name();
     String key = ColumnHistory.PROPERTY;
     catalog.runWithTableUpdateLock(
@@ -171,12 +195,17 @@ public final class TableEditor {
             return;
           }
           table.putToParameters(key, ColumnHistory.listOf(seen.columns()));
+          EnvironmentContext environment = CatalogEditor.keepStatisticsContext();
+          if (stored.containsKey("transient_lastDdlTime")) {
+            environment.putToProperties("expected_parameter_key", "transient_lastDdlTime");
+            environment.putToProperties(
+                "expected_parameter_value", stored.get("transient_lastDdlTime"));
+          }
           runAlterCall(
               name,
               "table. ",
               ChangeStep.REPEATABLE,
-              MetastoreCall.of(
-                  c -> sendAlter(c, name, table, CatalogEditor.keepStatisticsContext())));
+              MetastoreCall.of(c -> sendAlter(c, name, table, environment)));
         });
   }
 
