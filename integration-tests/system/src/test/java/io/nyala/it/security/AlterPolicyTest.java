@@ -183,6 +183,9 @@ class AlterPolicyTest {
         .apply(
             PolicyText.rowFilter(
                 "vault lookup", DATABASE, "lookup", USER, "id in (select id from allowed)"));
+    // The filter takes away the right to change the table, which would steer the other filter.
+    PolicyLab.policies()
+        .apply(PolicyText.rowFilter("vault allowed", DATABASE, "allowed", USER, "id > 0"));
     PolicyLab.await(() -> outcome("select id from vault.lookup").equals("[1]"));
     try (Connection alice = TestSandbox.connect(USER, DATABASE)) {
       PolicyLab.outcome(alice, "create temporary table allowed as select 2 id");

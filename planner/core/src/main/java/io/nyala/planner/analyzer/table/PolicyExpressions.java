@@ -142,21 +142,28 @@ final class PolicyExpressions {
   }
 
   /**
-   * Analyses the row filter or one mask. A delegated expression is checked in the second pass,
-   * which has only the masks that the statement needs.
+   * Analyses the row filter or one mask. Its reads are checked in the second pass, which has only
+   * the masks that the statement needs.
    */
   private RexNode analyzePart(
       String part, Scope scope, Function<ExpressionAnalyzer, RexNode> analysis) {
     AccessTracker tracker = analysisContext.accessTracker();
-    if (!policy.delegatedParts().contains(part) || !tracker.isSecondPass()) {
+    if (!tracker.isSecondPass()) {
       return analyzeOrDeny(part, scope, analysis);
     }
     Set<String> readByOtherParts = Set.copyOf(policyReads.referencedColumns());
-    policyReads.referencedColumns().clear();
+    if (policy.delegatedParts().contains(part)) {
+      policyReads.referencedColumns().clear();
+    }
     int earlierUses = tracker.tableUses().size();
     RexNode expression = analyzeOrDeny(part, scope, analysis);
-    delegatedReads.checkColumns(Sets.difference(policyReads.referencedColumns(), Set.of(part)));
-    tracker.tableUses().stream().skip(earlierUses).forEach(delegatedReads::checkSubquery);
+    if (policy.delegatedParts().contains(part)) {
+      delegatedReads.checkColumns(Sets.difference(policyReads.referencedColumns(), Set.of(part)));
+      tracker.tableUses().stream().skip(earlierUses).forEach(delegatedReads::checkSubquery);
+    }
+    LookupWriters writers =
+        new LookupWriters(analysisContext.plannerContext(), table, policy.editorOf(part));
+    tracker.tableUses().stream().skip(earlierUses).forEach(writers::check);
     policyReads.referencedColumns().addAll(readByOtherParts);
     return expression;
   }
