@@ -136,6 +136,7 @@ final class SweepFixture implements AutoCloseable {
             .replace("{name}", name)
             .replace("{new}", newName)
             .replace("{other}", other)
+            .replace("{tables}", "file:" + site.directory.resolve("tables"))
             .replace("{login}", site.services.login())
             .replace("{url}", site.services.databaseUrl())
             .replace("{export}", site.directory.resolve("export").toString())

@@ -1,6 +1,7 @@
 package io.nyala.storage.commit;
 
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -282,7 +283,8 @@ public record DirectoryMoves(
             .filter(
                 table ->
                     table.isPartitioned()
-                        && (isSameLocation(table.location(), move.newLocation())
+                        && ((table.kind() != TableKind.EXTERNAL_TABLE
+                                && isSameLocation(table.location(), move.newLocation()))
                             || (!isNewRegistered
                                 && isSameLocation(table.location(), move.oldLocation()))))
             .isPresent()) {

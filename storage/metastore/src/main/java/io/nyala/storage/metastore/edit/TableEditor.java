@@ -464,7 +464,7 @@ public final class TableEditor {
     }
   }
 
-  private void alterTable(TableName name, String user, Consumer<Table> change) {
+  void alterTable(TableName name, String user, Consumer<Table> change) {
     alterTable(name, user, false, change);
   }
 

@@ -29,7 +29,18 @@ public record TwoStepRename(MetastoreCatalog catalog, TableEditor editor) {
               location.ifPresent(moved -> SparkTableEntries.setLocation(table, moved));
             }
           });
-      editor.renameWithoutMovingDirectory(from, to, user, location);
+      editor.alterTable(
+          from,
+          user,
+          table -> {
+            table.setDbName(to.database());
+            table.setTableName(to.table());
+            location.ifPresent(moved -> SparkTableEntries.setLocation(table, moved));
+            if (isExternal) {
+              // The metastore moves a directory only if the old entry has the mark too.
+              table.putToParameters(CatalogEditor.TRANSLATED_TO_EXTERNAL, "TRUE");
+            }
+          });
     } catch (NyalaException e) {
       try {
         undoFirstStep(from, source.location());
@@ -37,9 +48,8 @@ public record TwoStepRename(MetastoreCatalog catalog, TableEditor editor) {
         e.addSuppressed(undoFailure);
       }
       throw e;
-    }
-    if (isExternal) {
-      editor.enableDirectoryRename(to, user);
+    } finally {
+      catalog.invalidate(to);
     }
   }
 
