@@ -76,7 +76,9 @@ import io.nyala.storage.split.SplitPlanner;
 import io.nyala.storage.table.TableFormat;
 import io.nyala.storage.table.TableFormats;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
@@ -430,7 +432,10 @@ public final class CoordinatorStorage implements AutoCloseable {
     tenants.watch(
         all -> {
           List<String> paths = all.stream().flatMap(tenant -> tenant.paths().stream()).toList();
-          catalog.metastore().tablesByLocation().replaceTenantPaths(paths);
+          Map<String, String> tenantsByPath = new HashMap<>();
+          all.forEach(
+              tenant -> tenant.paths().forEach(path -> tenantsByPath.put(path, tenant.name())));
+          catalog.metastore().tablesByLocation().replaceTenantPaths(tenantsByPath);
           hdfs().fileSystems().replaceTenantDirectories(paths);
           files().locations().fileSystems().replaceTenantDirectories(paths);
         });

@@ -186,7 +186,7 @@ final class DirectoryOwnersTest {
     foreign.putToParameters("metadata_location", "none");
     foreign.putToParameters("write.data.path", directory + "/e/data/");
     site.metastore.alter_table("owners", "e", foreign);
-    site.catalog().tablesByLocation().replaceTenantPaths(List.of(directory + "/e/tenant"));
+    site.catalog().tablesByLocation().replaceTenantPaths(Map.of(directory + "/e/tenant", "a"));
     Removal removal = files().remove(paths("e"), owner -> false, true);
     assertThat(kept).allMatch(Files::exists);
     assertThat(removed).noneMatch(Files::exists);

@@ -271,6 +271,24 @@ class PostgresTablesTest {
   }
 
   @Test
+  void aSecondTableDoesNotBypassAMask() {
+    lab.define("twin_table", "", "table", "people");
+    lab.define("twin_query", "", "query", "SELECT name FROM people");
+    for (String twin : List.of("twin_table", "twin_query")) {
+      TestAccessControl policies =
+          new TestAccessControl()
+              .allow("ann", "default/" + twin)
+              .allow("ann", AccessAction.ALTER, "default/" + twin);
+      String query = "SELECT name FROM " + twin;
+      assertThat(lab.server.client("ann", policies).ask(query).error()).isEmpty();
+      policies.mask("ann", "default.people", "name", "NULL").changed();
+      assertThat(lab.server.client("ann", policies).ask(query).error())
+          .contains("shows data of another table");
+      lab.run("DROP TABLE " + twin);
+    }
+  }
+
+  @Test
   void errorDoesNotNameTheTableOfAPolicy() {
     lab.define("permitted_ids", "", "table", "people");
     lab.run("ALTER TABLE permitted_ids SET OWNER USER nobody");

@@ -2,10 +2,14 @@ package io.nyala.inprocess.secrecy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.planner.testing.TestAccessControl;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -210,6 +214,34 @@ final class SecondTableTest {
     lab.run("admin", "refresh sales.avro");
     assertRefused("sam", query, "Avro schema file");
     assertThat(lab.run("wes", query)).contains("open").doesNotContain("xyzz");
+  }
+
+  @Test
+  void aDefaultCountsOnlyForUsersWhoCouldWriteTheSchemaFile() throws Exception {
+    Path file = directory.resolve("default.avsc");
+    writeSchema(file, "'string','default':'EU'", "'string'");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    Map<String, String> withModes =
+        Map.of(
+            "fs.file.impl",
+            RawLocalFileSystem.class.getName(),
+            "fs.file.impl.disable.cache",
+            "true");
+    try (LocalServer server = LocalServer.withSettings(directory.resolve("modes"), withModes)) {
+      TestAccessControl policies =
+          new TestAccessControl()
+              .allow("analyst1", "default/usual")
+              .rowFilter("analyst1", "default.usual", "region = 'EU'");
+      String create =
+          "create external table usual stored as avro tblproperties ('avro.schema.url' = 'file:"
+              + file
+              + "')";
+      assertThat(server.client("admin", policies).ask(create).error()).isEmpty();
+      LocalServer.Client reader = server.client("analyst1", policies);
+      assertThat(reader.ask("select s from usual").error()).isEmpty();
+      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--rw-"));
+      assertThat(reader.ask("select s from usual").error()).contains("Avro schema file");
+    }
   }
 
   private static void writeSchema(Path file, String region, String text) throws Exception {

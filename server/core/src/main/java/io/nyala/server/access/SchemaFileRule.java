@@ -15,6 +15,7 @@ import io.nyala.storage.avro.schema.AvroTableSchema;
 import io.nyala.storage.metastore.CachedTable;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.service.FileServices;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  *
  * @param retyped the columns whose type differs from that in the metastore
  * @param substituted see {@link AvroTableSchema#columnsWithSubstitutes}
+ * @param defaulted like {@code substituted}, with the defaults, which count only for writers
  * @param aliases the other names of each column
  * @param stored the columns in the metastore
  */
@@ -37,6 +39,8 @@ record SchemaFileRule(
     TableName table,
     Set<String> retyped,
     Set<String> substituted,
+    Set<String> defaulted,
+    SchemaFileWriters writers,
     Map<String, List<String>> aliases,
     Set<String> stored) {
   static final String REASON =
@@ -44,7 +48,7 @@ record SchemaFileRule(
 
   /** Reads the schema as the statement sees it. Returns empty for a table without a schema file. */
   static Optional<SchemaFileRule> of(
-      TableSnapshot table, CatalogSnapshot snapshot, MetastoreCatalog catalog) {
+      TableSnapshot table, CatalogSnapshot snapshot, MetastoreCatalog catalog, FileServices files) {
     Optional<String> url =
         AvroTableSchema.effectiveSchemaUrl(
             StorageFormats.withRealFileKind(table.storage()), table.parameters());
@@ -71,7 +75,16 @@ record SchemaFileRule(
             ? Optional.empty()
             : snapshot.readAvroSchema(table.name(), url.get());
     Set<String> substituted =
-        new HashSet<>(schema.map(AvroTableSchema::columnsWithSubstitutes).orElse(Set.of()));
+        new HashSet<>(
+            schema
+                .map(text -> AvroTableSchema.columnsWithSubstitutes(text, false))
+                .orElse(Set.of()));
+    Set<String> defaulted =
+        new HashSet<>(
+            schema
+                .map(text -> AvroTableSchema.columnsWithSubstitutes(text, true))
+                .orElse(Set.of()));
+    table.partitionColumns().forEach(key -> defaulted.remove(key.name()));
     if (schema.isPresent()) {
       // The cached columns can be older than the file, and the scan uses both.
       List<Column> current = AvroTableSchema.columns(schema.get());
@@ -91,14 +104,15 @@ record SchemaFileRule(
             table.name(),
             retyped,
             substituted,
+            defaulted,
+            new SchemaFileWriters(files, url.get()),
             schema.map(AvroTableSchema::columnAliases).orElse(Map.of()),
             types.keySet()));
   }
 
   boolean refuses(AccessControl policies, AccessContext user, TablePolicy policy) {
-    return policy.rowFilter().filter(filter -> readsChangedColumn(filter, "")).isPresent()
-        || policy.masks().entrySet().stream()
-            .anyMatch(mask -> readsChangedColumn(mask.getValue(), mask.getKey()))
+    return readsChangedColumn(policy, substituted)
+        || (readsChangedColumn(policy, defaulted) && writers.mayInclude(policies, user))
         || aliases.entrySet().stream()
             .anyMatch(
                 column ->
@@ -106,13 +120,18 @@ record SchemaFileRule(
                         .anyMatch(alias -> revealsAlias(policies, user, column.getKey(), alias)));
   }
 
+  private boolean readsChangedColumn(TablePolicy policy, Set<String> changed) {
+    return policy.rowFilter().filter(filter -> readsChangedColumn(filter, "", changed)).isPresent()
+        || policy.masks().entrySet().stream()
+            .anyMatch(mask -> readsChangedColumn(mask.getValue(), mask.getKey(), changed));
+  }
+
   /** A substitute for the masked column itself is harmless, because it gets masked too. */
-  private boolean readsChangedColumn(String expression, String maskedColumn) {
+  private boolean readsChangedColumn(String expression, String maskedColumn, Set<String> changed) {
     return Stream.of(expression.toLowerCase(Locale.ROOT).split("[^\\p{L}\\p{N}_]+", -1))
         .anyMatch(
             word ->
-                retyped.contains(word)
-                    || (substituted.contains(word) && !word.equals(maskedColumn)));
+                retyped.contains(word) || (changed.contains(word) && !word.equals(maskedColumn)));
   }
 
   private boolean revealsAlias(

@@ -12,6 +12,7 @@ import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
+import io.nyala.storage.metastore.SharedData.Claim;
 import io.nyala.storage.metastore.SharedData.Sharer;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.model.ReadAffectingParameters;
@@ -60,15 +61,24 @@ record SecondTableRule(AccessControl policies, TableSnapshot table) {
     }
     SharingMark mark = SharingMark.of(table.parameters());
     if (mark.rank() > SharingMark.of(other.parameters()).rank()) {
-      return contextOf(mark.user(), reader).filter(user -> sightOf(user, other).isFull()).isEmpty();
+      return lacksFullSight(mark.user(), reader, other);
+    }
+    if (sharer.claim() == Claim.TENANT) {
+      return Stream.of(
+              table.owner(), table.parameters().getOrDefault("last_modified_by", table.owner()))
+          .anyMatch(name -> lacksFullSight(name, reader, other));
     }
     // Without a mark, a missing grant alone says nothing: the other table can be the second one,
     // and other engines store owners that no policy names.
-    return (isRestricted || sharer.hasPriorClaim())
+    return (isRestricted || sharer.claim() != Claim.NONE)
         && Stream.of(table.owner(), table.parameters().getOrDefault("last_modified_by", ""))
             .distinct()
             .flatMap(name -> contextOf(name, reader).stream())
             .anyMatch(user -> cannotLend(user, other));
+  }
+
+  private boolean lacksFullSight(String name, AccessContext reader, TableSnapshot other) {
+    return contextOf(name, reader).filter(user -> sightOf(user, other).isFull()).isEmpty();
   }
 
   private boolean cannotLend(AccessContext user, TableSnapshot other) {

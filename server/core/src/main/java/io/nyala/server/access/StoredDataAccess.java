@@ -98,8 +98,9 @@ public final class StoredDataAccess implements AccessControlWrapper {
     List<Sharer> sharers =
         table.remoteKind().isPresent()
             ? remoteSharers(table, ownerMayRead)
-            : sharedData.sharersOfFiles(table);
-    Optional<SchemaFileRule> schemaFile = SchemaFileRule.of(table, snapshot, lookups.catalog());
+            : sharedData.sharersOfFiles(table, policies.tenantsByDatabase());
+    Optional<SchemaFileRule> schemaFile =
+        SchemaFileRule.of(table, snapshot, lookups.catalog(), lookups.files());
     boolean needsPathRight = hasUnprovenPath(table);
     return (user, policy) -> {
       if (sharers.stream().anyMatch(sharer -> secondTable.refuses(user, sharer))) {
@@ -130,7 +131,7 @@ public final class StoredDataAccess implements AccessControlWrapper {
                             urls.contains(url)
                                 || (remote.kind() == RemoteTableKind.KAFKA
                                     && ownerMayRead.test(url))))
-        .map(other -> new Sharer(other, false))
+        .map(other -> new Sharer(other, SharedData.Claim.NONE))
         .toList();
   }
 

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,52 +34,65 @@ import org.slf4j.LoggerFactory;
 public final class SharedData {
   private static final Logger LOG = LoggerFactory.getLogger(SharedData.class);
 
-  /**
-   * Another table with some of the same rows.
-   *
-   * @param hasPriorClaim whether the files are clearly the other table's: they are in its default
-   *     directory, or it was put into a subdirectory
-   */
-  public record Sharer(TableSnapshot table, boolean hasPriorClaim) {
+  /** Another table with some of the same rows. */
+  public record Sharer(TableSnapshot table, Claim claim) {
     private Sharer stronger(Sharer other) {
-      return hasPriorClaim ? this : other;
+      return claim.compareTo(other.claim) > 0 ? this : other;
     }
+  }
+
+  /** Why shared files are clearly the other table's, from the weakest reason to the strongest. */
+  public enum Claim {
+    NONE,
+    /** They are in its default directory, or it was put into a subdirectory. */
+    PLACE,
+    /** Both tables have tenants, and the files are in a database or path of the other tenant. */
+    TENANT
   }
 
   private final MetastoreCatalog catalog;
   private final LocationIndex index;
+  private final Supplier<Map<TableLocation, String>> tenantsByPath;
   private final Function<String, Set<String>> directoryAliases;
 
   SharedData(
       MetastoreCatalog catalog,
       LocationIndex index,
-      Function<String, Set<String>> directoryAliases) {
+      Function<String, Set<String>> directoryAliases,
+      Supplier<Map<TableLocation, String>> tenantsByPath) {
+    this.tenantsByPath = tenantsByPath;
     this.catalog = catalog;
     this.index = index;
     this.directoryAliases = directoryAliases;
   }
 
-  /** Starts the first load of the index, for which most queries do not wait. */
+  /**
+   * Starts the first load of the index, for which tables in their default directory do not wait.
+   */
   public void loadInBackground() {
     index.loadInBackground(catalog.usesNotifications());
   }
 
   /** Returns the tables that have rows in the directories of a table or of its partitions. */
-  public List<Sharer> sharersOfFiles(TableSnapshot table) {
+  public List<Sharer> sharersOfFiles(TableSnapshot table, Map<String, String> tenantsByDatabase) {
     TableName name = table.name();
     boolean isTemporary = TemporaryMetastore.isTemporary(name);
     if (!table.has(TableCapability.FILES)
         || !(isTemporary || catalog.router().isInMetastore(name))) {
       return List.of();
     }
+    boolean isBorrower = isTemporary || SharingMark.of(table.parameters()).rank() > 0;
+    if (!isTemporary && table.isPartitioned() && table.has(TableCapability.HIVE_PARTITIONS)) {
+      index.loadPartitionsForQuery(name, isBorrower);
+    }
     List<String> directories = directoriesOf(table);
     if (directories.isEmpty() || !TableLocation.isPath(table.location())) {
       return List.of();
     }
-    boolean isBorrower = isTemporary || SharingMark.of(table.parameters()).rank() > 0;
+
     boolean isOrdinary = !isBorrower && directories.size() == 1 && hasDefaultDirectory(table);
     if (!isOrdinary) {
-      refresh(isBorrower);
+      refresh(isBorrower || index.isIncomplete());
     }
     Map<TableName, Sharer> sharers = new HashMap<>();
     for (String directory : directoriesOf(table)) {
@@ -87,11 +101,14 @@ public final class SharedData {
         Directory own = new Directory(table, location.path(), directory.equals(table.location()));
         for (DirectoryOwner owner :
             othersAround(location, name, Set.of(Kind.TABLE, Kind.PARTITION))) {
-          String path = TableLocation.of(owner.location()).path();
+          TableLocation place = TableLocation.of(owner.location());
+          String path = place.path();
+          TableLocation shared = path.length() > location.path().length() ? place : location;
           if (own.mayRead(path)) {
             load(owner, isOrdinary)
                 .flatMap(
                     other -> compare(own, new Directory(other, path, owner.kind() == Kind.TABLE)))
+                .map(sharer -> withTenantClaim(sharer, name, shared, tenantsByDatabase))
                 .ifPresent(
                     sharer -> sharers.merge(sharer.table().name(), sharer, Sharer::stronger));
           }
@@ -99,6 +116,27 @@ public final class SharedData {
       }
     }
     return List.copyOf(sharers.values());
+  }
+
+  private Sharer withTenantClaim(
+      Sharer sharer, TableName own, TableLocation files, Map<String, String> tenantsByDatabase) {
+    String ownTenant = tenantsByDatabase.get(own.database());
+    String tenant = tenantsByDatabase.get(sharer.table().name().database());
+    if (tenant == null || tenant.equals(ownTenant)) {
+      return sharer;
+    }
+    Stream<String> byPath =
+        tenantsByPath.get().entrySet().stream()
+            .filter(
+                path -> files.overlaps(path.getKey()) && files.isAtOrBelow(path.getKey().path()))
+            .map(Map.Entry::getValue);
+    Stream<String> byDatabase =
+        index.read(map -> map.above(files)).stream()
+            .filter(owner -> owner.kind() == Kind.DATABASE)
+            .flatMap(owner -> Stream.ofNullable(tenantsByDatabase.get(owner.database())));
+    return Stream.concat(byPath, byDatabase).distinct().toList().equals(List.of(tenant))
+        ? new Sharer(sharer.table(), ownTenant == null ? Claim.PLACE : Claim.TENANT)
+        : sharer;
   }
 
   /** The directory of a table (its root), or of one of its partitions. */
@@ -136,7 +174,9 @@ public final class SharedData {
       isShared &=
           other.readsSubdirectories() && !(own.isRoot() && hasDefaultDirectory(own.table()));
     }
-    return isShared ? Optional.of(new Sharer(other.table(), hasPriorClaim)) : Optional.empty();
+    return isShared
+        ? Optional.of(new Sharer(other.table(), hasPriorClaim ? Claim.PLACE : Claim.NONE))
+        : Optional.empty();
   }
 
   /** Returns the tables that may show the same topic or remote table, on any server. */

@@ -51,6 +51,7 @@ public final class TablesByLocation {
   private final MetastoreCatalog catalog;
   private final LocationIndex index;
   private final Function<String, Set<String>> directoryAliases;
+  private volatile Map<TableLocation, String> tenantsByPath = Map.of();
   private volatile long sharingCheckedNanos = System.nanoTime() - RECENT_NANOS;
 
   /**
@@ -69,7 +70,7 @@ public final class TablesByLocation {
 
   /** Returns the lookups for queries. */
   public SharedData sharedData() {
-    return new SharedData(catalog, index, directoryAliases);
+    return new SharedData(catalog, index, directoryAliases, () -> tenantsByPath);
   }
 
   /**
@@ -283,9 +284,17 @@ public final class TablesByLocation {
         .toList();
   }
 
-  /** Sets the paths that tenants have declared. */
-  public void replaceTenantPaths(List<String> paths) {
-    index.replaceTenantPaths(paths);
+  /** Sets the paths that tenants have declared, each with the name of its tenant. */
+  public void replaceTenantPaths(Map<String, String> paths) {
+    index.replaceTenantPaths(List.copyOf(paths.keySet()));
+    Map<TableLocation, String> tenants = new HashMap<>();
+    paths.forEach(
+        (path, tenant) -> {
+          if (TableLocation.isPath(path)) {
+            tenants.put(TableLocation.of(path), tenant);
+          }
+        });
+    tenantsByPath = tenants;
   }
 
   /** See {@link LocationIndex#relocatedPartitionsIfCurrent}. */

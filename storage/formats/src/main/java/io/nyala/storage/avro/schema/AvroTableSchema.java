@@ -163,26 +163,31 @@ public final class AvroTableSchema {
    * Returns the columns in which a schema can show other values than the files have under the
    * column's name, because of an alias or a default other than null. Enums and nested records are
    * resolved by their name or type, so one of them affects every column that could contain it.
+   *
+   * @param countsDefaults false to consider only aliases
    */
-  public static Set<String> columnsWithSubstitutes(String literal) {
+  public static Set<String> columnsWithSubstitutes(String literal, boolean countsDefaults) {
     Schema record = parse(literal);
     List<Schema> types =
         record.getFields().stream().flatMap(field -> withParts(field.schema())).toList();
     boolean affectsEnums =
-        types.stream()
-            .anyMatch(type -> type.getType() == Schema.Type.ENUM && type.getEnumDefault() != null);
+        countsDefaults
+            && types.stream()
+                .anyMatch(
+                    type -> type.getType() == Schema.Type.ENUM && type.getEnumDefault() != null);
     boolean affectsRecords =
         types.stream()
             .anyMatch(
                 type ->
                     type.getType() == Schema.Type.RECORD
-                        && type.getFields().stream().anyMatch(AvroTableSchema::hasSubstitute));
+                        && type.getFields().stream()
+                            .anyMatch(field -> hasSubstitute(field, countsDefaults)));
     List<Column> columns = columns(literal);
     Set<String> names = new HashSet<>();
     for (Schema.Field field : record.getFields()) {
       Column column = columns.get(field.pos());
       boolean isNested = column.type().isNested();
-      if (hasSubstitute(field)
+      if (hasSubstitute(field, countsDefaults)
           || (affectsRecords && isNested)
           || (affectsEnums && (isNested || column.type().equals(DataType.STRING)))) {
         names.add(column.name());
@@ -191,9 +196,11 @@ public final class AvroTableSchema {
     return names;
   }
 
-  private static boolean hasSubstitute(Schema.Field field) {
+  private static boolean hasSubstitute(Schema.Field field, boolean countsDefaults) {
     return !field.aliases().isEmpty()
-        || (field.hasDefaultValue() && !JsonProperties.NULL_VALUE.equals(field.defaultVal()));
+        || (countsDefaults
+            && field.hasDefaultValue()
+            && !JsonProperties.NULL_VALUE.equals(field.defaultVal()));
   }
 
   /** Returns a type that is not recursive, and all types in it. */

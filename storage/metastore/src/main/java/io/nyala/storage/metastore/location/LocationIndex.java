@@ -89,6 +89,12 @@ public final class LocationIndex implements AutoCloseable {
   /** Like {@link #outdated}, but needed only if the events of these changes do not arrive. */
   private final Map<TableName, Long> ownChanges = new HashMap<>();
 
+  /** The objects that an interrupted load has left out. */
+  private final Set<TableName> unloaded = new HashSet<>();
+
+  /** The tables that were loaded for queries before the running load has ended. */
+  private final Set<TableName> loadedEarly = new HashSet<>();
+
   /**
    * Creates the index, which is filled at the first refresh.
    *
@@ -148,7 +154,7 @@ public final class LocationIndex implements AutoCloseable {
     long startNanos = System.nanoTime();
     boolean hasDetails;
     synchronized (this) {
-      hasDetails = lastSuccessfulLoad > 0;
+      hasDetails = lastSuccessfulLoad > 0 && unloaded.isEmpty();
       if (hasDetails && !isSmall) {
         return;
       }
@@ -173,6 +179,36 @@ public final class LocationIndex implements AutoCloseable {
     } finally {
       synchronized (this) {
         queryRefreshNanos = startNanos;
+      }
+    }
+  }
+
+  /** Returns whether the first load was started, but has not yet read every table. */
+  public synchronized boolean isIncomplete() {
+    return lastScheduledLoad > 0 && (lastSuccessfulLoad == 0 || !unloaded.isEmpty());
+  }
+
+  /**
+   * Loads the partitions of one table for a query, if the index may lack them.
+   *
+   * @param needsChanges whether changes that a large catalog would find at its next load count too
+   */
+  public void loadPartitionsForQuery(TableName name, boolean needsChanges) {
+    long mark = System.nanoTime();
+    synchronized (this) {
+      boolean isDue =
+          isIncomplete()
+              ? !loadedEarly.contains(name)
+              : needsChanges && !isSmall && (!hadEvents || outdated.containsKey(name));
+      if (!isDue) {
+        return;
+      }
+      outdated.put(name, mark);
+    }
+    await(updateThread.submit(() -> loadMarked(Map.of(name, mark))));
+    synchronized (this) {
+      if (isIncomplete()) {
+        loadedEarly.add(name);
       }
     }
   }
@@ -381,6 +417,9 @@ public final class LocationIndex implements AutoCloseable {
         outdated.values().removeIf(nanos -> nanos - startNanos < 0);
         ownChanges.values().removeIf(nanos -> nanos - startNanos < 0);
         missing.forEach(this::markOutdated);
+        unloaded.clear();
+        unloaded.addAll(missing);
+        loadedEarly.clear();
         isSmall = missing.isEmpty() && calls <= SMALL_CATALOG_CALLS;
         if (missing.isEmpty()) {
           listingStartNanos = startNanos;
@@ -459,13 +498,17 @@ public final class LocationIndex implements AutoCloseable {
   }
 
   private void loadOutdated() {
-    Map<TableName, Long> marks = read(map -> Map.copyOf(outdated));
+    loadMarked(read(map -> Map.copyOf(outdated)));
+  }
+
+  private void loadMarked(Map<TableName, Long> marks) {
     for (List<TableName> step : steps(marks.keySet())) {
       OwnerMap loaded = new OwnerMap();
       int unused = source.loadDetails(step, loaded);
       synchronized (this) {
         apply(map -> step.forEach(name -> map.replace(name, loaded)));
         step.forEach(name -> outdated.remove(name, marks.get(name)));
+        step.forEach(unloaded::remove);
       }
     }
   }

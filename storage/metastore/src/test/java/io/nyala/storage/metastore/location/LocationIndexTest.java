@@ -80,6 +80,20 @@ final class LocationIndexTest {
   }
 
   @Test
+  void aQueryLoadsItsOwnTableOnceDuringTheFirstLoad() {
+    Semaphore gate = new Semaphore(0);
+    duringLoad = gate::acquireUninterruptibly;
+    index.loadInBackground(true);
+    index.loadPartitionsForQuery(OLD, false);
+    index.loadPartitionsForQuery(OLD, false);
+    assertThat(detailed).containsExactly(OLD);
+    assertThat(index.isIncomplete()).isTrue();
+    gate.release(4);
+    index.refreshForQuery(true);
+    assertThat(index.isIncomplete()).isFalse();
+  }
+
+  @Test
   void aChangeDuringTheLoadIsAppliedAndTheLoadIsKept() {
     duringLoad = () -> index.put(OLD, tableAt(NEW, "/new"), false);
     assertThat(tables()).containsExactly(NEW);
@@ -139,6 +153,7 @@ final class LocationIndexTest {
           }
         };
     assertThatThrownBy(this::tables).hasMessage("down");
+    assertThatThrownBy(() -> index.refreshForQuery(true)).hasMessage("down");
     beforeDetails = () -> {};
     assertThat(tables()).hasSize(1_500);
     assertThat(detailed).hasSize(1_500).doesNotHaveDuplicates();
