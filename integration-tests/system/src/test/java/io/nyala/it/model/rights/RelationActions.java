@@ -1,0 +1,343 @@
+package io.nyala.it.model.rights;
+
+import static io.nyala.it.model.rights.RightsModel.PLATFORM;
+
+import io.nyala.it.model.rights.MarkedRelation.Form;
+import io.nyala.it.model.rights.RightsModel.Barrier;
+import io.nyala.it.model.rights.RightsModel.Restriction;
+import io.nyala.it.model.rights.RightsOracle.Permit;
+import java.util.List;
+
+/** Creates, changes, renames and drops tables and views. */
+final class RelationActions {
+  private static final int MAX_TABLES = 4;
+  private static final int MAX_VIEWS = 6;
+
+  /** The parameters are the columns and the source with its condition. */
+  private static final List<String> VIEW_QUERIES =
+      List.of(
+          "SELECT %1$s FROM %2$s",
+          "SELECT * FROM (SELECT %1$s FROM %2$s) q",
+          "WITH w AS (SELECT %1$s FROM %2$s) SELECT * FROM w");
+
+  static final List<RightsAction> ALL =
+      List.of(
+          new RightsAction(
+              "create table",
+              30,
+              (model, step) ->
+                  !step.form().isView()
+                      && model.isFree(step.name())
+                      && count(model, false) < MAX_TABLES
+                      && model.relations.values().stream()
+                          .noneMatch(each -> each.form == step.form()),
+              RelationActions::createTable),
+          new RightsAction(
+              "create view",
+              12,
+              (model, step) ->
+                  model.isFree(step.other())
+                      && count(model, true) < MAX_VIEWS
+                      && isWorthDefining(model, step),
+              RelationActions::defineView),
+          new RightsAction(
+              "redefine view",
+              3,
+              (model, step) ->
+                  model.has(step.other())
+                      && Form.of(step.other()) == Form.VIEW
+                      && isWorthDefining(model, step),
+              RelationActions::defineView),
+          new RightsAction(
+              "rebuild",
+              1,
+              (model, step) -> mayChange(model, step) && step.form() == Form.MVIEW,
+              RelationActions::rebuild),
+          new RightsAction("rename", 3, RelationActions::isWorthRenaming, RelationActions::rename),
+          new RightsAction(
+              "move view to its table",
+              2,
+              RelationActions::isWorthMoving,
+              (history, step) ->
+                  history.attempt(
+                      step,
+                      Permit.NO,
+                      "ALTER VIEW "
+                          + step.name()
+                          + " RENAME TO "
+                          + RightsModel.databaseOf(history.model.relations.get(step.name()).source)
+                          + ".moved")),
+          new RightsAction("drop", 3, RelationActions::isWorthDropping, RelationActions::drop),
+          new RightsAction(
+              "foreign column rename",
+              2,
+              (model, step) ->
+                  model.has(step.name())
+                      && step.form() == Form.DELTA
+                      && model.relations.get(step.name()).commits == 1
+                      && model.restrictionsOn(step.name()).stream()
+                          .anyMatch(rule -> rule.column().equals("s")),
+              RelationActions::renameColumn));
+
+  private RelationActions() {}
+
+  private static long count(RightsModel model, boolean isView) {
+    return model.relations.values().stream().filter(each -> each.form.isView() == isView).count();
+  }
+
+  static boolean mayChange(RightsModel model, RightsStep step) {
+    return model.has(step.name()) && model.writes(step.user(), step.name());
+  }
+
+  private static boolean createTable(RightsHistory history, RightsStep step) throws Exception {
+    MarkedRelation table = new MarkedRelation(step.number(), step.name());
+    RightsSite site = history.site;
+    MarkedFiles files = history.files;
+    String external = "CREATE EXTERNAL TABLE " + step.name();
+    String columns = " (k STRING, s STRING, region STRING";
+    String format = " ROW FORMAT DELIMITED FIELDS TERMINATED BY ','";
+    String location = " LOCATION '" + table.home + "/rows'";
+    switch (table.form) {
+      case TEXT -> {
+        files.writeText(table.home + "/rows/0", line(table, 0) + line(table, 1));
+        site.administer(
+            external + columns + ", ts TIMESTAMP WITH LOCAL TIME ZONE)" + format + location);
+      }
+      case PARTS -> {
+        files.writeText(table.home + "/first/0", line(table, 0));
+        files.writeText(table.home + "/rows/0", line(table, 1));
+        site.administer(external + " (k STRING, s STRING) PARTITIONED BY (region STRING)" + format);
+        site.administer(
+            "ALTER TABLE %s ADD PARTITION (region = 'EU') LOCATION '%s/first' PARTITION (region = 'US')%s"
+                .formatted(step.name(), table.home, location));
+      }
+      case AVRO -> {
+        files.writeAvro(table);
+        files.writeText(table.schemaFile(), MarkedFiles.avroSchema(false));
+        site.administer(
+            external
+                + " STORED AS AVRO"
+                + location
+                + " TBLPROPERTIES ('avro.schema.url' = '"
+                + table.schemaFile()
+                + "')");
+      }
+      case DELTA -> {
+        files.writeDelta(table);
+        site.administer(external + " STORED BY DELTA" + location);
+      }
+      default -> {
+        site.administer(
+            "CREATE TABLE "
+                + step.name()
+                + columns
+                + (table.form == Form.ACID
+                    ? ") STORED AS ORC TBLPROPERTIES ('transactional' = 'true')"
+                    : ") STORED BY ICEBERG"));
+        site.administer(
+            "INSERT INTO " + step.name() + " VALUES " + table.values(0) + ", " + table.values(1));
+      }
+    }
+    history.model.relations.put(step.name(), table);
+    return true;
+  }
+
+  private static String line(MarkedRelation table, int row) {
+    return table.values(row).replaceAll("[()' ]", "") + "," + MarkedRelation.TIMES.get(row) + "\n";
+  }
+
+  /** Prefers views of a tenant's users on what another tenant has shared with them. */
+  private static boolean isWorthDefining(RightsModel model, RightsStep step) {
+    RightsOracle oracle = new RightsOracle(model);
+    return Form.of(step.other()).isView()
+        && model.writes(step.user(), step.other())
+        && model.has(step.name())
+        && !model.chain(step.name()).contains(step.other())
+        && oracle.maySelect(step.user(), step.name())
+        && (!model.writes(step.user(), step.name()) || step.isOneIn(32))
+        && (step.isOneIn(5)
+            || (oracle.isUnrestricted(step.user(), step.name())
+                && oracle.sight(step.user(), step.name()).permit() == Permit.YES));
+  }
+
+  private static boolean defineView(RightsHistory history, RightsStep step) throws Exception {
+    RightsModel model = history.model;
+    MarkedRelation view = new MarkedRelation(step.number(), step.other());
+    view.source = step.name();
+    view.sourceColumn = model.relations.get(step.name()).secretColumn();
+    view.author = step.user();
+    view.isNarrow = history.random.nextInt(3) == 0;
+
+    String verb =
+        model.has(step.other()) ? history.pick(List.of("ALTER ", "CREATE OR REPLACE ")) : "CREATE ";
+    // The optimizer would like to run a reader's condition before this subquery.
+    String condition =
+        view.isNarrow ? " WHERE substr(k, 7, 1) IN (SELECT explode(array('0', '2')))" : "";
+    // A filter on a view reads this column, which must not follow the reader's time zone.
+    String region =
+        view.form == Form.VIEW
+            ? "if(from_unixtime(length(region)) = '1970-01-01 00:00:02', region, 'EU')"
+            : "if(substr(k, 7, 1) = '0', 'EU', 'US')";
+    String sql =
+        verb
+            + view.form.keyword()
+            + " "
+            + step.other()
+            + (view.form == Form.MVIEW && history.random.nextBoolean() ? " DISABLE REWRITE" : "")
+            + " AS "
+            + history
+                .pick(VIEW_QUERIES)
+                .formatted(
+                    "k, " + view.sourceColumn + " AS s, " + region + " AS region",
+                    view.source + condition);
+    if (!history.attempt(step, mayFill(history, step.user(), step.other(), view), sql)) {
+      return false;
+    }
+    model.relations.put(step.other(), view);
+    fill(history, step.user(), view);
+    return true;
+  }
+
+  private static Permit mayFill(
+      RightsHistory history, String user, String name, MarkedRelation view) {
+    RightsOracle oracle = history.oracle;
+    return oracle
+        .sight(user, view.source)
+        .permit()
+        .and(
+            Permit.of(
+                history.model.restrictionsOf(user, view.source).isEmpty(),
+                oracle.isUnrestricted(user, view.source) && oracle.isUnrestricted(user, name)));
+  }
+
+  private static void fill(RightsHistory history, String user, MarkedRelation view) {
+    view.builtFrom = history.model.relationsOfChain(view.source);
+    view.marks.clear();
+    view.marks.addAll(history.oracle.sight(user, view.source).marks());
+    view.marks.removeIf(mark -> view.isNarrow && MarkedRelation.isOfSecondRow(mark));
+  }
+
+  private static boolean rebuild(RightsHistory history, RightsStep step) throws Exception {
+    MarkedRelation view = history.model.relations.get(step.name());
+    if (!history.attempt(
+        step,
+        mayFill(history, step.user(), step.name(), view).and(Permit.OPEN),
+        "ALTER MATERIALIZED VIEW " + step.name() + " REBUILD")) {
+      return false;
+    }
+    fill(history, step.user(), view);
+    return true;
+  }
+
+  private static boolean isWorthRenaming(RightsModel model, RightsStep step) {
+    return mayChange(model, step)
+        && model.isFree(step.other())
+        && step.form() == Form.of(step.other())
+        && step.form() != Form.MVIEW
+        && !isWorthMoving(model, step)
+        && model.writes(step.user(), step.other())
+        && !model.chain(step.name()).contains(step.other())
+        && (!step.user().equals(PLATFORM) || step.isOneIn(4))
+        && (!step.form().isInPath()
+            || step.database().equals(RightsModel.databaseOf(step.other())));
+  }
+
+  /** Beside its table, a view needs no share. So a restricted user must not move it there. */
+  private static boolean isWorthMoving(RightsModel model, RightsStep step) {
+    if (!mayChange(model, step) || step.form() != Form.VIEW) {
+      return false;
+    }
+    String source = model.relations.get(step.name()).source;
+    return new RightsOracle(model).crossesTenants(step.name())
+        && model.has(source)
+        && model.writes(step.user(), source)
+        && !model.restrictionsOf(step.user(), source).isEmpty();
+  }
+
+  /**
+   * The user may write the same rules for the new name first. Each restriction must outlast that.
+   */
+  private static boolean rename(RightsHistory history, RightsStep step) throws Exception {
+    RightsModel model = history.model;
+    MarkedRelation relation = model.relations.get(step.name());
+    List<Restriction> rules =
+        model.restrictionsOn(step.name()).stream()
+            .filter(
+                rule ->
+                    rule.column().equals("*")
+                        || rule.column().equals("s")
+                        || relation.columns.contains(rule.column()))
+            .toList();
+    if (!rules.isEmpty()
+        && model.administers(step.user(), step.other())
+        && rules.stream().noneMatch(rule -> rule.barrier() == Barrier.DENIAL)) {
+      history.site.administer(
+          "CREATE VIEW "
+              + step.other()
+              + " AS SELECT '' k, '' s, '' pan, '' region, CAST(NULL AS TIMESTAMP WITH LOCAL TIME ZONE) ts");
+      for (Restriction rule : rules) {
+        SharingActions.createRule(
+            history, step, rule.with(step.other(), rule.member(), step.user()));
+      }
+      history.site.administer("DROP VIEW " + step.other());
+    }
+    if (!history.attempt(
+        step,
+        Permit.OPEN,
+        "ALTER " + step.form().keyword() + " " + step.name() + " RENAME TO " + step.other())) {
+      return false;
+    }
+    model.relations.put(step.other(), model.relations.remove(step.name()));
+    if (!step.database().equals(RightsModel.databaseOf(step.other()))) {
+      relation.author = "";
+    }
+    for (Restriction rule : rules) {
+      if (model.restrictionsOn(step.other()).stream()
+          .noneMatch(
+              twin ->
+                  twin.barrier() == rule.barrier()
+                      && twin.member().equals(rule.member())
+                      && (twin.isOfPlatform() || !rule.isOfPlatform()))) {
+        Restriction carried = rule.with(step.other(), rule.member(), rule.author());
+        model.restrictions.add(carried);
+        if (rule.isOfPlatform() && rule.barrier() != Barrier.DENIAL) {
+          SharingActions.dropPolicy(history, step, carried);
+        }
+      }
+    }
+    return true;
+  }
+
+  /** Prefers the views whose table is gone. */
+  private static boolean isWorthDropping(RightsModel model, RightsStep step) {
+    return mayChange(model, step)
+        && model.relations.size() > MAX_TABLES + 2
+        && new RightsOracle(model).isUnrestricted(step.user(), step.name())
+        && (step.isOneIn(step.form().isView() ? 8 : 16)
+            || !model.chain(step.name()).stream().allMatch(model::has));
+  }
+
+  private static boolean drop(RightsHistory history, RightsStep step) throws Exception {
+    Permit permit =
+        Permit.of(
+            true,
+            history.model.relations.values().stream()
+                .noneMatch(
+                    each ->
+                        each.form == Form.MVIEW
+                            && each.builtFrom.contains(history.model.relations.get(step.name()))));
+    if (!history.attempt(step, permit, "DROP " + step.form().keyword() + " " + step.name())) {
+      return false;
+    }
+    history.files.delete(history.model.relations.remove(step.name()).home);
+    return true;
+  }
+
+  private static boolean renameColumn(RightsHistory history, RightsStep step) throws Exception {
+    MarkedRelation table = history.model.relations.get(step.name());
+    table.columns.set(1, "pan");
+    history.files.renameDeltaColumns(table);
+    history.site.administer("REFRESH " + step.name());
+    return true;
+  }
+}
