@@ -118,6 +118,34 @@ final class SecondTableTest {
   }
 
   @Test
+  void aRevocationOfUpdateEndsWritesThroughTablesOnTheFiles() throws Exception {
+    fill("sales.secret9", "w");
+    lab.run("admin", "grant select, update on table sales.secret9 to user hal");
+    lab.run("hal", create("hr.writer", "w"), "insert into hr.writer values (2, 'b')");
+    LocalServer.Client session = lab.session("hal");
+    assertThat(session.ask("create temporary external table hr.t" + COLUMNS + at("w")).error())
+        .isEmpty();
+    Path file = Files.writeString(directory.resolve("p/loaded"), "3");
+
+    lab.run("admin", "revoke update on table sales.secret9 from user hal");
+
+    for (String table : List.of("hr.writer", "hr.t")) {
+      for (String sql :
+          List.of(
+              "insert into ~ values (3, 'c')",
+              "insert overwrite table ~ select * from ~ where id = 1",
+              "truncate table ~ force",
+              "load data inpath 'file:" + file + "' into table ~")) {
+        assertThat(session.ask(sql.replace("~", table)).error())
+            .as(sql)
+            .contains("shares data")
+            .doesNotContain("secret");
+      }
+      assertThat(session.ask("select count(*) from " + table).text()).isEqualTo("[[2]]");
+    }
+  }
+
+  @Test
   void aTableCannotWaitForTheFilesOfALaterOne() {
     lab.run(
         "wes", create("sales.same", "c"), create("sales.above", "d"), "select s from sales.above");

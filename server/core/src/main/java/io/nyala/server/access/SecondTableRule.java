@@ -77,6 +77,23 @@ record SecondTableRule(AccessControl policies, TableSnapshot table) {
             .anyMatch(user -> cannotLend(user, other));
   }
 
+  /**
+   * Returns whether neither the writer nor the user who defined this table may change the other.
+   */
+  boolean refusesWrite(AccessContext writer, Sharer sharer) {
+    AccessRequest update = request(AccessAction.UPDATE, sharer.table());
+    if (policies.isAllowed(writer, update)) {
+      return false;
+    }
+    SharingMark mark = SharingMark.of(table.parameters());
+    boolean isMarked = mark.rank() > SharingMark.of(sharer.table().parameters()).rank();
+    return TemporaryMetastore.isTemporary(table.name())
+        || ((isMarked || sharer.claim() == Claim.TENANT)
+            && contextOf(isMarked ? mark.user() : table.owner(), writer)
+                .filter(user -> policies.isAllowed(user, update))
+                .isEmpty());
+  }
+
   private boolean lacksFullSight(String name, AccessContext reader, TableSnapshot other) {
     return contextOf(name, reader).filter(user -> sightOf(user, other).isFull()).isEmpty();
   }

@@ -7,12 +7,14 @@ import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject;
+import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.security.TablePolicy;
 import io.nyala.storage.hdfs.Locations;
@@ -25,6 +27,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.apache.hadoop.fs.Path;
@@ -61,6 +64,10 @@ public final class StoredDataAccess implements AccessControlWrapper {
   private final SharedData sharedData;
   private final AccessControl policies;
   private final Map<TableName, Optional<Objection>> objections = new ConcurrentHashMap<>();
+
+  // A statement asks for UPDATE and for its target's policy in either order.
+  private final Set<TableName> written = ConcurrentHashMap.newKeySet();
+  private final Map<TableName, Predicate<AccessContext>> refusedWriters = new ConcurrentHashMap<>();
 
   public StoredDataAccess(AccessControl delegate, CatalogSnapshot snapshot, Lookups lookups) {
     this.delegate = delegate;
@@ -101,6 +108,14 @@ public final class StoredDataAccess implements AccessControlWrapper {
             : sharedData.sharersOfFiles(table, policies.tenantsByDatabase());
     Optional<SchemaFileRule> schemaFile =
         SchemaFileRule.of(table, snapshot, lookups.catalog(), lookups.files());
+    if (!sharers.isEmpty()) {
+      refusedWriters.put(
+          table.name(),
+          user -> sharers.stream().anyMatch(sharer -> secondTable.refusesWrite(user, sharer)));
+      if (written.contains(table.name())) {
+        requireWritable(statement, table.name());
+      }
+    }
     boolean needsPathRight = hasUnprovenPath(table);
     return (user, policy) -> {
       if (sharers.stream().anyMatch(sharer -> secondTable.refuses(user, sharer))) {
@@ -184,6 +199,23 @@ public final class StoredDataAccess implements AccessControlWrapper {
   @Override
   public void require(AccessContext context, Collection<AccessRequest> requests) {
     delegate.require(context, requests);
+    for (AccessRequest request : requests) {
+      if (request.action() == AccessAction.UPDATE
+          && request.object() instanceof TableObject table) {
+        written.add(table.tableName());
+        requireWritable(context, table.tableName());
+      }
+    }
+  }
+
+  private void requireWritable(AccessContext user, TableName table) {
+    if (refusedWriters.getOrDefault(table, any -> false).test(user)) {
+      throw HiveErrors.accessDenied(
+          user.identity().user(),
+          "may not change ["
+              + table.table()
+              + "]: it shares data with another table, on which this needs UPDATE");
+    }
   }
 
   @Override
