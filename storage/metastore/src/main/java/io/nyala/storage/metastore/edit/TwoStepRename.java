@@ -39,6 +39,8 @@ public record TwoStepRename(MetastoreCatalog catalog, TableEditor editor) {
             if (isExternal) {
               // The metastore moves a directory only if the old entry has the mark too.
               table.putToParameters(CatalogEditor.TRANSLATED_TO_EXTERNAL, "TRUE");
+            } else {
+              table.getParameters().remove(CatalogEditor.TRANSLATED_TO_EXTERNAL);
             }
           });
     } catch (NyalaException e) {
