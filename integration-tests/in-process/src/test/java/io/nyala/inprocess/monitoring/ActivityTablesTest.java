@@ -275,7 +275,12 @@ final class ActivityTablesTest {
     server.rows(ADMIN, "drop view other.sealed");
     server.policies.rowFilter(ADMIN, "other.daily", "id = 1").changed();
     assertThat(protectedScans(ADMIN, queryId)).isEmpty();
-    server.rows(ADMIN, "drop table other.daily");
+    server
+        .policies
+        .allow("cleaner", "other/daily")
+        .allow("cleaner", AccessAction.DROP, "other/daily")
+        .changed();
+    server.rows("cleaner", "drop table other.daily");
   }
 
   private static List<ProtectedScan> protectedScans(String viewer, String queryId) {

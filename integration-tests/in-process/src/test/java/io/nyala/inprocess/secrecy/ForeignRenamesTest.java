@@ -47,7 +47,8 @@ final class ForeignRenamesTest {
   }
 
   private static void alterInHive(String table, List<Column> columns) {
-    TableName name = new TableName("default", table);
+    String[] parts = (table.contains(".") ? table : "default." + table).split("\\.", 2);
+    TableName name = new TableName(parts[0], parts[1]);
     lab.server.storage().editors().tableEditor().setColumns(name, "hive", columns, false);
     lab.server.storage().catalog().invalidate(name);
   }
@@ -142,10 +143,10 @@ final class ForeignRenamesTest {
     create("events", "");
     lab.run(
         "admin",
-        "create view codes as select 'other' b",
-        "create row filter on events to user sam using (b in (select b from codes))");
+        "create view vault.codes as select 'other' b",
+        "create row filter on events to user sam using (b in (select b from vault.codes))");
     assertThat(read("events")).isEqualTo("[]");
-    lab.run("admin", "alter view codes as select 'other' c");
+    lab.run("admin", "alter view vault.codes as select 'other' c");
     assertThat(lab.ask("sam", "select * from events").error()).contains("cannot be evaluated");
     lab.run(
         "admin", "create or replace row filter on events to user sam using ('open' in (select a))");
@@ -155,14 +156,15 @@ final class ForeignRenamesTest {
   @Test
   void aRenameInALookupTableOpensNoRows() {
     create("facts", "");
-    lab.run("admin", "create table allowed as select 'other' b");
+    lab.run("admin", "create table vault.allowed as select 'other' b");
     for (String filter :
         List.of(
-            "b in (select b from allowed)", "exists (select 1 from allowed where b = facts.b)")) {
-      renameInHive("allowed", "b");
+            "b in (select b from vault.allowed)",
+            "exists (select 1 from vault.allowed where b = facts.b)")) {
+      renameInHive("vault.allowed", "b");
       lab.run("admin", "create or replace row filter on facts to user sam using (" + filter + ")");
       assertThat(read("facts")).isEqualTo("[]");
-      renameInHive("allowed", "c");
+      renameInHive("vault.allowed", "c");
       assertThat(lab.ask("sam", "select * from facts").error())
           .as(filter)
           .contains("cannot be evaluated");
