@@ -249,6 +249,9 @@ final class WriteRecovery {
           steps.requireReplacedFilesUnchanged(record);
         }
         steps.rollForward(record, state, serverLog(record));
+        if (record.replacement().isMerge()) {
+          steps.storeMergedSizes(record);
+        }
       } catch (NyalaException e) {
         if (!givesUp.test(e) || !withdraw(record)) {
           throw e;
