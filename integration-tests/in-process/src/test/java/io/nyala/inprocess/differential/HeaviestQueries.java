@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeaviestQueries {
   private static final int ROWS = 400;
-  private static final int EXECUTORS = 2;
 
   static final List<String> QUERIES =
       List.of(
@@ -74,13 +73,12 @@ final class HeaviestQueries {
     for (long i = 0; i < ROWS; i++) {
       rows.add(Arrays.asList(i, "row " + i));
     }
-    // As in production, queries may reserve 70 percent of the heap. Here the executors share a
-    // heap.
-    long poolBytes = Runtime.getRuntime().maxMemory() / 10 * 7 / EXECUTORS;
+    // As in production, the heap belongs to one executor, whose queries may reserve 70 percent.
+    long poolBytes = Runtime.getRuntime().maxMemory() / 10 * 7;
     try (QueryLab lab =
         new QueryLab(
             new TestCluster(
-                EXECUTORS,
+                1,
                 4096,
                 poolBytes,
                 FaultPoints.NONE,
