@@ -7,6 +7,8 @@
     <Console name="console" target="SYSTEM_ERR">
       <PatternLayout alwaysWriteExceptions="false" charset="UTF-8">
         <Pattern>{"@timestamp":"%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z'}{UTC}","log.level":"%p","message":"%enc{%m}{JSON}","ecs.version":"8.11.0","service.name":"nyala","host.hostname":"${hostName}","process.pid":%pid,"process.thread.name":"%enc{%t}{JSON}","log.logger":"%enc{%c}{JSON}"%notEmpty{,"transaction.id":"%replace{%m}{(?s)^(?:.*?(nyala_[0-9]+_[0-9a-f]+-[0-9a-f]+-[0-9a-f]+-[0-9a-f]+-[0-9a-f]+))?.*$}{$1}"}%notEmpty{,"error.stack_trace":"%enc{%ex}{JSON}"}}%n</Pattern>
+        <!-- Executors hide partition values in paths, also in the messages of libraries. -->
+        <Replace regex="${sys:nyala.log.hidden:-(?!)}" replacement="*"/>
       </PatternLayout>
     </Console>
   </Appenders>

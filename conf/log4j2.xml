@@ -5,7 +5,10 @@
 <Configuration status="WARN">
   <Appenders>
     <Console name="console" target="SYSTEM_ERR"><PatternLayout alwaysWriteExceptions="false"
-        pattern="%d{yyyy-MM-dd HH:mm:ss.SSS} %-5p [%t] %c{1.}: %enc{%m}{CRLF}%n%replace{%xEx}{\r|\n(?!\t|Caused by: |$)}{ }"/></Console>
+        pattern="%d{yyyy-MM-dd HH:mm:ss.SSS} %-5p [%t] %c{1.}: %enc{%m}{CRLF}%n%replace{%xEx}{\r|\n(?!\t|Caused by: |$)}{ }">
+      <!-- Executors hide partition values in paths, also in the messages of libraries. -->
+      <Replace regex="${sys:nyala.log.hidden:-(?!)}" replacement="*"/>
+    </PatternLayout></Console>
   </Appenders>
   <Loggers>
     <Logger name="io.nyala" level="INFO"/>

@@ -23,6 +23,9 @@ import java.util.Set;
  * users can quote values.
  */
 public final class RedactedFailure extends RuntimeException {
+  /** A regular expression for a partition value in a path, up to a character that Hive escapes. */
+  public static final String PARTITION_VALUE = "(?<==)(?<=/[^/=:\"]{1,128}=)[^/:\"'\\\\\\]\\r\\n]+";
+
   private static final long serialVersionUID = 1L;
 
   private RedactedFailure(String description) {
@@ -62,7 +65,8 @@ public final class RedactedFailure extends RuntimeException {
     }
     boolean isSafe =
         hasMessageWithoutRowValues(failure) && !containsMessageOfCause(failure, message);
-    return className + (isSafe ? ": " + message : " (message redacted)");
+    return className
+        + (isSafe ? ": " + message.replaceAll(PARTITION_VALUE, "*") : " (message redacted)");
   }
 
   private static boolean hasMessageWithoutRowValues(Throwable failure) {

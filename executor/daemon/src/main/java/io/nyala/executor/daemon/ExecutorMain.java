@@ -3,6 +3,7 @@ package io.nyala.executor.daemon;
 import io.nyala.spi.config.SiteFile;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.error.RedactedFailure;
 import io.nyala.spi.process.ReadyFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +19,11 @@ import org.slf4j.LoggerFactory;
  * error of the JVM, such as an OutOfMemoryError.
  */
 public final class ExecutorMain {
+  static {
+    // The layouts in conf read this property when the first logger is created.
+    System.setProperty("nyala.log.hidden", RedactedFailure.PARTITION_VALUE);
+  }
+
   private static final Logger LOG = LoggerFactory.getLogger(ExecutorMain.class);
   private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
 

@@ -3,7 +3,9 @@
 <Configuration status="WARN">
   <Appenders>
     <RollingFile name="file" fileName="${sys:nyala.log.file}" filePattern="${sys:nyala.log.file}.%i">
-      <PatternLayout pattern="%d{yyyy-MM-dd HH:mm:ss.SSS} %-5p [%t] %c{1.}: %m%n"/>
+      <PatternLayout pattern="%d{yyyy-MM-dd HH:mm:ss.SSS} %-5p [%t] %c{1.}: %m%n">
+        <Replace regex="${sys:nyala.log.hidden:-(?!)}" replacement="*"/>
+      </PatternLayout>
       <Policies><SizeBasedTriggeringPolicy size="32 MB"/></Policies>
       <DefaultRolloverStrategy max="3"/>
     </RollingFile>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nyala.spi.error.RedactedFailure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -58,5 +59,20 @@ final class EcsLogTest {
     JsonNode line = log("a\nquery " + QUERY_ID + "-again: \"x\"", new IOException("\"lost\""));
     assertThat(line.get("transaction.id").asText()).isEqualTo(QUERY_ID);
     assertThat(line.get("error.stack_trace").asText()).contains("IOException: \"lost\"\n");
+  }
+
+  @Test
+  void executorsHidePartitionValues() throws IOException {
+    String message = "Cannot read file=/w/t/ward=hush a/day=hush%3A/f.orc";
+    assertThat(log(message, null).get("message").asText()).isEqualTo(message);
+    System.setProperty("nyala.log.hidden", RedactedFailure.PARTITION_VALUE);
+    try {
+      assertThat(log(message, new IOException("/w/t/ward=hush")).toString())
+          .contains("file=/w/t/ward=*/day=*/f.orc")
+          .doesNotContain("hush");
+    } finally {
+      System.clearProperty("nyala.log.hidden");
+    }
+    assertThat(RedactedFailure.of(new IOException(message))).hasMessageNotContaining("hush");
   }
 }

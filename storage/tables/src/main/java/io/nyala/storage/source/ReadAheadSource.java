@@ -175,7 +175,7 @@ public final class ReadAheadSource implements BatchSource {
         if (problem != null
             && problem.code() != ErrorCode.CANCELED
             && problem.code().kind() != ErrorKind.RESOURCE) {
-          LOG.warn("Reading {} failed", split.path(), RedactedFailure.of(problem));
+          LOG.warn("Reading {} failed", fileName(), RedactedFailure.of(problem));
         }
       }
     }
@@ -386,9 +386,14 @@ public final class ReadAheadSource implements BatchSource {
       try {
         open.close();
       } catch (IOException e) {
-        LOG.info("Closing {} failed: {}", split.path(), HdfsAccess.firstLineOfMessage(e));
+        LOG.info("Closing {} failed: {}", fileName(), HdfsAccess.firstLineOfMessage(e));
       }
     }
     memory.close();
+  }
+
+  /** Names the file for the log. Its directories can reveal hidden partition values. */
+  private String fileName() {
+    return split.path().substring(split.path().lastIndexOf('/') + 1);
   }
 }

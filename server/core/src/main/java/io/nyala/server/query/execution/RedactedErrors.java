@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Redacts errors about files that cannot be read. A file's path contains partition values and a
  * bucket number, and the details of an error can reveal something about the file's rows. If access
- * policies hide any part of a table from the user, the path goes only to the executor's log. The
- * details can quote values, and are not logged.
+ * policies hide any part of a table from the user, the user gets neither. The executor's log names
+ * the file without its directory.
  */
 public final class RedactedErrors {
   private static final Logger LOG = LoggerFactory.getLogger(RedactedErrors.class);
