@@ -46,4 +46,9 @@ public interface PolicySubqueryRules {
    *     name is an empty string and the result is empty
    */
   Optional<UserIdentity> editorIdentity(String name);
+
+  /** Returns whether a user's lack of groups may be the result of a failed lookup. */
+  default boolean hasUnknownGroups(UserIdentity user) {
+    return false;
+  }
 }

@@ -10,6 +10,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessRequest;
+import io.nyala.spi.security.PolicySubqueryRules;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
@@ -40,7 +41,8 @@ import org.slf4j.LoggerFactory;
  * directly. This class therefore asks the engine about each tag separately, through a request for
  * an {@linkplain ArtificialTagTables artificial table} that has only this tag.
  */
-record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource clock)
+record CatalogTagPolicies(
+    ActivePolicies policies, AuditLog audit, InstantSource clock, PolicySubqueryRules users)
     implements TagPolicies {
   private static final Logger log = LoggerFactory.getLogger(CatalogTagPolicies.class);
   private static final long UNKNOWN_POLICY_ID = -1;
@@ -62,7 +64,7 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
                 policies.current().map(PolicyEngine::policySet).orElse(null),
                 "denied by a policy on the tag " + TagPolicies.nameOf(tag));
         new DecisionAudit(audit, clock).record(context, List.of(verdict));
-        throw RangerAccessControl.accessDeniedError(context.identity(), request);
+        throw RangerAccessControl.accessDeniedError(context.identity(), request, users);
       }
     }
   }
@@ -81,7 +83,9 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
       AccessContext context, AccessRequest request, String tagWithSource) {
     String tag = TagPolicies.nameOf(tagWithSource);
     Optional<PolicyEngine> engine = policies.current();
-    if (engine.isEmpty()) {
+    if (engine.isEmpty()
+        || (users.hasUnknownGroups(context.identity())
+            && engine.get().denialsOfGroups().coversAnyTag(Set.of(tag)))) {
       return Optional.of(UNKNOWN_POLICY_ID);
     }
     Optional<ArtificialTagTables> tagTables = engine.get().tagTables();
@@ -132,6 +136,10 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
     Optional<PolicyEngine> engine = policies.current();
     if (engine.flatMap(PolicyEngine::tagTables).isEmpty()) {
       return Map.of();
+    }
+    if (users.hasUnknownGroups(context.identity())
+        && tags.values().stream().anyMatch(engine.get().filtersAndMasksOfGroups()::coversAnyTag)) {
+      throw GroupRestrictions.refuse(new DecisionAudit(audit, clock), engine.get(), context, table);
     }
     Map<String, String> masks = new HashMap<>();
     Map<Long, List<String>> maskedColumnsByPolicy = new TreeMap<>();
@@ -227,17 +235,24 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
                         .effectiveTagsOfColumn(column.column())
                         .contains(TagPolicies.nameOf(tag)))
             .filter(tag -> !hasImportedTag(column, tag))
-            .map(TagPolicies::nameOf)
             .collect(Collectors.toCollection(TreeSet::new));
-    for (String tag : missing) {
-      if (policies.current().filter(engine -> needsAttributes(engine, column, tag)).isPresent()) {
+    for (String tagWithSource : missing) {
+      String tag = TagPolicies.nameOf(tagWithSource);
+      // The source's zone can have a policy that the target's zone lacks.
+      if (Stream.concat(Stream.of(column), sourceOf(tagWithSource).stream())
+          .anyMatch(
+              each ->
+                  policies
+                      .current()
+                      .filter(engine -> needsAttributes(engine, each, tag))
+                      .isPresent())) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
             "The tag %s cannot be copied to %s.%s, because a policy needs the tag's attributes. Ask an administrator of policies to import the tag for the target first, with the same attributes"
                 .formatted(tag, column.database(), column.table()));
       }
     }
-    return missing;
+    return missing.stream().map(TagPolicies::nameOf).collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** Returns whether a column has a tag, with attributes that protect it as well as the source. */

@@ -50,4 +50,9 @@ record ConfiguredPolicySubqueryRules(Set<String> readableTables, GroupProvider g
         ? Optional.empty()
         : Optional.of(new UserIdentity(name, name, groupProvider.groupsOf(name), "0.0.0.0"));
   }
+
+  @Override
+  public boolean hasUnknownGroups(UserIdentity user) {
+    return user.groups().isEmpty() && groupProvider.hidesFailures();
+  }
 }

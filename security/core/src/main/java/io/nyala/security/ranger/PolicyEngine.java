@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.ranger.authorization.hadoop.config.RangerPluginConfig;
 import org.apache.ranger.plugin.model.RangerPolicy;
@@ -66,6 +67,7 @@ final class PolicyEngine {
 
   private final PolicySet policySet;
   private final ExpectedColumns expectedColumns;
+  private final Map<Boolean, GroupRestrictions> groupRestrictions = new ConcurrentHashMap<>();
   private final RangerBasePlugin rangerEngine;
   private final RangerSecurityZoneMatcher zones;
 
@@ -336,6 +338,14 @@ final class PolicyEngine {
 
   ExpectedColumns expectedColumns() {
     return expectedColumns;
+  }
+
+  GroupRestrictions denialsOfGroups() {
+    return groupRestrictions.computeIfAbsent(false, kind -> GroupRestrictions.of(this, kind));
+  }
+
+  GroupRestrictions filtersAndMasksOfGroups() {
+    return groupRestrictions.computeIfAbsent(true, kind -> GroupRestrictions.of(this, kind));
   }
 
   PolicySet policySet() {

@@ -105,7 +105,7 @@ public final class RangerAccessControl implements AccessControl {
     new DecisionAudit(audit, clock).record(context, verdicts);
     if (firstDenial != null) {
       throw engine.isPresent()
-          ? accessDeniedError(context.identity(), firstDenial.request())
+          ? accessDeniedError(context.identity(), firstDenial.request(), subqueryRules)
           : policiesUnavailableError();
     }
   }
@@ -155,6 +155,10 @@ public final class RangerAccessControl implements AccessControl {
     UserIdentity identity = context.identity();
     TableObject object = new TableObject(database, table);
     denyUnlessPoliciesCanBeEvaluated(engine, identity, object);
+    if (subqueryRules.hasUnknownGroups(identity)
+        && engine.filtersAndMasksOfGroups().covers(object)) {
+      throw GroupRestrictions.refuse(new DecisionAudit(audit, clock), engine, context, object);
+    }
     FilterAndMasks filterAndMasks =
         engine.filterAndMasks(
             identity,
@@ -384,7 +388,7 @@ public final class RangerAccessControl implements AccessControl {
 
   @Override
   public TagPolicies tagPolicies() {
-    return new CatalogTagPolicies(policies, audit, clock);
+    return new CatalogTagPolicies(policies, audit, clock, subqueryRules);
   }
 
   /** Returns the rules that decide which tables a subquery in a row filter or mask may read. */
@@ -410,6 +414,11 @@ public final class RangerAccessControl implements AccessControl {
     @Override
     public Optional<UserIdentity> editorIdentity(String name) {
       return rules.editorIdentity(name);
+    }
+
+    @Override
+    public boolean hasUnknownGroups(UserIdentity user) {
+      return rules.hasUnknownGroups(user);
     }
   }
 
@@ -438,7 +447,7 @@ public final class RangerAccessControl implements AccessControl {
    * Returns a function that decides requests of one user. Checks that do not depend on the request
    * are made only once, when the function is created.
    */
-  private static Function<AccessRequest, Verdict> deciderFor(
+  private Function<AccessRequest, Verdict> deciderFor(
       Optional<PolicyEngine> current, UserIdentity identity) {
     if (current.isEmpty()) {
       return request -> Verdict.denied(request, null, "no policies loaded");
@@ -450,7 +459,11 @@ public final class RangerAccessControl implements AccessControl {
       return request -> Verdict.denied(request, policySet, undecidableReason);
     }
     Function<AccessRequest, Decision> decisions = engine.decisionsFor(identity);
-    return request -> decideRequest(decisions, policySet, request);
+    boolean hasUnknownGroups = subqueryRules.hasUnknownGroups(identity);
+    return request ->
+        hasUnknownGroups && engine.denialsOfGroups().covers(request.object())
+            ? Verdict.denied(request, policySet, GroupRestrictions.REASON)
+            : decideRequest(decisions, policySet, request);
   }
 
   private static Verdict decideRequest(
@@ -542,6 +555,12 @@ public final class RangerAccessControl implements AccessControl {
   }
 
   static NyalaException accessDeniedError(UserIdentity identity, AccessRequest request) {
+    return accessDeniedError(identity, request, PolicySubqueryRules.NONE);
+  }
+
+  /** The advice on groups does not depend on the object, and so reveals no policy or tag. */
+  static NyalaException accessDeniedError(
+      UserIdentity identity, AccessRequest request, PolicySubqueryRules users) {
     String privilege = request.action().name();
     String path = request.object().path();
     if (request.action() == AccessAction.ANY) {
@@ -550,7 +569,9 @@ public final class RangerAccessControl implements AccessControl {
       path = isTable ? path + "/*" : path;
     }
     return HiveErrors.accessDenied(
-        identity.user(), HiveErrors.missingPrivilegeText(privilege.toUpperCase(Locale.ROOT), path));
+        identity.user(),
+        HiveErrors.missingPrivilegeText(privilege.toUpperCase(Locale.ROOT), path)
+            + (users.hasUnknownGroups(identity) ? GroupRestrictions.ADVICE : ""));
   }
 
   private static NyalaException policiesUnavailableError() {

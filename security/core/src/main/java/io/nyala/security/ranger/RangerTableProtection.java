@@ -163,7 +163,7 @@ final class RangerTableProtection implements TableProtection {
   }
 
   /** Returns whether a name matches for at least one user. */
-  private static boolean matches(@Nullable RangerPolicyResource patterns, String name) {
+  static boolean matches(@Nullable RangerPolicyResource patterns, String name) {
     if (patterns == null) {
       return false;
     }

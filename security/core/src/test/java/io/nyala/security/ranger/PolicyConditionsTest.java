@@ -3,6 +3,7 @@ package io.nyala.security.ranger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.security.kerberos.HadoopGroupProvider;
 import io.nyala.security.ranger.policy.ConditionExpression;
 import io.nyala.security.ranger.policy.PolicyConditions;
 import io.nyala.security.ranger.policy.PolicySet;
@@ -21,9 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import org.apache.hadoop.conf.Configuration;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItemCondition;
+import org.apache.ranger.plugin.model.RangerRole;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -260,5 +264,47 @@ final class PolicyConditionsTest {
 
   private static RangerPolicyItemCondition expression(String script) {
     return TestPolicies.condition("_expression", script);
+  }
+
+  @Test
+  void aFailedLookupOfGroupsLiftsNoRestriction() {
+    TestPolicies policies =
+        new TestPolicies()
+            .role("team", "bob")
+            .allow("d/*/*", "alice", "select")
+            .deny("d/denied/c", "@staff", "select")
+            .rowFilter("d/filtered", "#team", "false")
+            .mask("d/masked/c", "@staff", "CUSTOM", "0")
+            .rowFilter("d/macro", "@public", "c not in (${{GET_UG_NAMES_Q()}})")
+            .rowFilter("d/open", "@public", "c > 1");
+    policies
+        .rowFilterPolicy("d/script", "alice", "false")
+        .addCondition(expression("IS_IN_GROUP('staff')"));
+    policies.tag("d/tagged", "PII").addDenyPolicyItem(TestPolicies.item("@staff", "hive:select"));
+    PolicySet set = policies.build();
+    set.roles()
+        .getRangerRoles()
+        .forEach(role -> role.setGroups(List.of(new RangerRole.RoleMember("staff", false))));
+    enforce(set);
+    RangerAccessControl access =
+        new RangerAccessControl(
+            () -> Optional.of(engine),
+            new DecisionSigner(new DecisionSigningKey(new byte[32]), () -> now),
+            entry -> {},
+            () -> now,
+            ConfiguredPolicySubqueryRules.of("", new HadoopGroupProvider(new Configuration())));
+    AccessContext unknown = new AccessContext(ALICE.withGroups(Set.of()), "q", "s");
+    BiConsumer<AccessContext, String> read =
+        (user, table) -> {
+          access.require(user, List.of(select(table)));
+          assertThat(access.tablePolicy(user, "d", table, List.of("c")).masks()).isEmpty();
+        };
+    for (String table : List.of("denied", "filtered", "masked", "macro", "script", "tagged")) {
+      assertThatThrownBy(() -> read.accept(unknown, table), table)
+          .hasMessageContaining("no group of this user");
+      read.accept(new AccessContext(ALICE.withGroups(Set.of("other")), "q", "s"), table);
+    }
+    assertThat(access.tagPolicies().denies(unknown, select("open"), Set.of("PII"))).isTrue();
+    read.accept(unknown, "open");
   }
 }
