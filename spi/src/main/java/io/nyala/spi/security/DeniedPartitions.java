@@ -13,9 +13,7 @@ import java.util.function.Function;
 public final class DeniedPartitions {
   private DeniedPartitions() {}
 
-  /**
-   * Throws ACCESS_DENIED if a policy denies a partition column to a user who reads another column.
-   */
+  /** Throws ACCESS_DENIED if a user reads some column, but not all partition columns. */
   public static void requireChangeable(
       AccessControl policies, AccessContext user, TableSnapshot table) {
     Function<Column, AccessRequest> select =
@@ -25,7 +23,7 @@ public final class DeniedPartitions {
                 new ColumnObject(table.name().database(), table.name().table(), column.name()));
     if (table.partitionColumns().stream()
             .map(select)
-            .anyMatch(key -> policies.isDeniedByPolicy(user, key))
+            .anyMatch(key -> !policies.isAllowed(user, key))
         && table.allColumns().stream()
             .map(select)
             .anyMatch(other -> policies.isAllowed(user, other))) {
@@ -33,7 +31,7 @@ public final class DeniedPartitions {
           user.identity().user(),
           "may not change ["
               + table.name()
-              + "] in this way: a policy denies a partition column. Use INSERT INTO, or ask for SELECT on that column");
+              + "] in this way: a policy or a missing grant denies a partition column. Use INSERT INTO, or ask for SELECT on that column");
     }
   }
 }
