@@ -2,6 +2,8 @@ package io.nyala.spi.security;
 
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import java.util.Map;
@@ -101,5 +103,20 @@ public interface TagPolicies {
   /** Returns a tag without its source. */
   static String nameOf(String tag) {
     return tag.split(SOURCE_SEPARATOR, 2)[0];
+  }
+
+  /**
+   * Refuses to write values to files if a policy reads attributes of their tags, such as an expiry.
+   */
+  static void requireNoAttributes(Set<String> tags) {
+    for (String tag : tags) {
+      if (tag.contains(SOURCE_SEPARATOR)) {
+        throw new NyalaException(
+            ErrorCode.NOT_SUPPORTED,
+            "The tag "
+                + nameOf(tag)
+                + " cannot be copied to a directory, because a policy needs the tag's attributes. Insert the rows into a table for which the tag is imported");
+      }
+    }
   }
 }

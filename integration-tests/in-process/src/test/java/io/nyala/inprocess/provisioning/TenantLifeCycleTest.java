@@ -763,7 +763,9 @@ final class TenantLifeCycleTest {
     }
     run("dated_boss", "insert into dated.source select x from dated.target");
 
+    assertThat(run("viewer", "select count(*) from dated.v")).isEqualTo("[[1]]");
     setExpiry("source", "2001/01/01");
+    assertDenied("viewer", "select count(*) from dated.v");
     assertDenied("guest", "select x from dated.source");
     assertThat(ask("viewer", "select x from dated.v").error())
         .contains("ACCESS_DENIED")

@@ -1,9 +1,11 @@
 package io.nyala.inprocess.secrecy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.spi.security.AccessAction;
+import io.nyala.spi.security.TagPolicies;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -20,6 +22,8 @@ final class TagPreservationTest {
       new TestAccessControl()
           .tag("default/people/ssn", "PII")
           .tag("default/codes/code", "CODE")
+          .tag("default/dated/x", "EXPIRES_ON" + TagPolicies.SOURCE_SEPARATOR + "source")
+          .tag("default/deep/a", "DEEP")
           .tag("default/vault/pin", "PIN")
           .tag("default/shown/id", "SHOWN");
 
@@ -122,5 +126,73 @@ final class TagPreservationTest {
     assertThat(tags("parts", "pin")).as("read by an INSERT").contains("PIN");
     succeed("load data inpath " + place + " into table loaded");
     assertThat(tags("loaded", "pin")).as("moved").contains("PIN");
+  }
+
+  @Test
+  void directoriesTakeNoExpiryAndFeedNoTable() {
+    succeed(
+        "create table dated as select 1 x, 2 y",
+        "create table bare (n int)",
+        "create table marked (n int) tblproperties ('nyala.tags' = 'M')");
+    String place = "'file:" + directory.resolve("warehouse/out") + "'";
+    String write = "insert overwrite directory ";
+    for (String sql :
+        List.of("export table dated to " + place, write + place + " select x from dated")) {
+      assertThat(admin.ask(sql).error()).as(sql).contains("EXPIRES_ON cannot be copied");
+    }
+    succeed(write + place + " select y from dated", write + place + " select n from marked");
+    assertThat(
+            admin
+                .ask(write + "'file:" + server.location("bare") + "' select n from marked")
+                .error())
+        .contains("without the tags");
+  }
+
+  @Test
+  void tagsOfViewsReachOuterViewsAndCopies() {
+    succeed(
+        "create table ground as select 1 a, 2 b",
+        "create view deep as select * from ground",
+        "create view middle as select * from deep",
+        "create view high as select * from middle",
+        "create table copied as select * from high");
+    assertThat(tags("copied", "a")).contains("DEEP");
+    assertThat(tags("copied", "b")).doesNotContain("DEEP");
+    TestAccessControl policies =
+        new TestAccessControl().allow("ann", "default/high").denyTag("ann", "DEEP");
+    LocalServer.Client ann = server.client("ann", policies);
+    Runnable running = ann.compile("select a from high").privilegeCheck();
+    policies.tag("default/deep/a", "DEEP").changed();
+    assertThatThrownBy(running::run).hasMessageContaining("Permission denied");
+    assertThat(ann.ask("select count(*) from high").error()).isEmpty();
+  }
+
+  @Test
+  void theRowsOfAViewHaveTheTagsOfWholeTables() {
+    succeed(
+        "create table ill (id int) tblproperties ('nyala.tags' = 'ILL')",
+        "create table staff (id int)",
+        "create view absent as select id from staff where id in (select id from ill)");
+    LocalServer.Client ann =
+        server.client(
+            "ann", new TestAccessControl().allow("ann", "default/absent").denyTag("ann", "ILL"));
+    List<String> queries = List.of("select count(*) from absent", "select id from absent");
+    queries.forEach(sql -> assertThat(ann.ask(sql).error()).startsWith("ACCESS_DENIED"));
+    succeed("alter view absent set tblproperties ('nyala.tags.id' = '')");
+    queries.forEach(sql -> assertThat(ann.ask(sql).error()).isEmpty());
+  }
+
+  @Test
+  void anOverwriteRevealsNoPartitionColumnWithoutAGrant() {
+    succeed("create table wards (id int) partitioned by (p int)");
+    LocalServer.Client ann =
+        server.client(
+            "ann",
+            new TestAccessControl()
+                .allow("ann", "default/wards/id")
+                .allow("ann", AccessAction.UPDATE, "default/wards"));
+    assertThat(ann.ask("insert into wards partition (p = 1) select 1").error()).isEmpty();
+    assertThat(ann.ask("insert overwrite table wards partition (p = 1) select 1").error())
+        .contains("denies a partition column");
   }
 }

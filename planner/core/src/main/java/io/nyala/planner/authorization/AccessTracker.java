@@ -21,7 +21,6 @@ import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.FunctionObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
-import io.nyala.spi.security.TagPolicies;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -33,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Collects the tables and columns that one statement accesses, and checks the user's privileges on
@@ -46,6 +44,9 @@ import java.util.stream.Stream;
  * user.
  */
 public final class AccessTracker {
+  /** Stands for a column that has only the tags of its table and database. */
+  private static final String UNTAGGED_COLUMN = "/row";
+
   private final PlannerContext context;
 
   /** The table references of the current pass, by key. */
@@ -575,59 +576,65 @@ public final class AccessTracker {
    * set the tags of a column explicitly, that column inherits no tags.
    */
   private void checkTagPoliciesOfViewSources() {
-    TagPolicies tagPolicies = context.accessControl().tagPolicies();
     for (TableUse use : tableUses.values()) {
       if (use.authorizationMode() != AuthorizationMode.USER || use.viewColumnSources().isEmpty()) {
         continue;
       }
-      TableName view = use.table();
-
-      for (String column : use.resultAffectingColumns()) {
-        Set<String> tags = inheritedTagsOf(use, column);
-        if (!tags.isEmpty()) {
-          ColumnObject viewColumn = new ColumnObject(view.database(), view.table(), column);
-          TagCheckedRequest request =
-              new TagCheckedRequest(new AccessRequest(AccessAction.SELECT, viewColumn), tags);
-          tagPolicies.require(context.accessContext(), request.request(), tags);
-          tagCheckedRequests.add(request);
-        }
-      }
+      List<TagCheckedRequest> requests = new ArrayList<>();
+      use.resultAffectingColumns().forEach(column -> requests.add(columnRequest(use, column)));
+      requests.add(rowRequest(use, requests));
+      requests.forEach(each -> each.require(context.accessControl(), context.accessContext()));
+      tagCheckedRequests.addAll(requests);
     }
   }
 
   /** Returns the tags that a column of a view inherits; empty for a column of a table. */
   public Set<String> inheritedTagsOf(TableUse use, String column) {
-    Set<String> tags = new TreeSet<>();
-    Set<SourceColumn> origins = use.viewColumnSources().getOrDefault(column, Set.of());
-
-    for (SourceColumn origin : origins) {
-      TableName source = origin.table();
-      tags.addAll(tagsOfTable(source).effectiveTagsOfColumn(origin.column()));
-      tags.addAll(
-          context
-              .accessControl()
-              .tagPolicies()
-              .tagsInPolicyStore(
-                  new ColumnObject(source.database(), source.table(), origin.column())));
-    }
-    return !tags.isEmpty() && replacesTags(use.table(), column, tags) ? Set.of() : tags;
+    return columnRequest(use, column).tags(context.accessControl());
   }
 
-  /** A view's property replaces inherited tags, unless they deny a user who may have set it. */
-  private boolean replacesTags(TableName name, String column, Set<String> inherited) {
-    AccessControl control = context.accessControl();
-    AccessRequest read =
-        new AccessRequest(
-            AccessAction.SELECT, new ColumnObject(name.database(), name.table(), column));
-    return tagsOfTable(name).hasParameterForColumn(column)
-        && context.catalog().table(name).stream()
-            .flatMap(
+  private TagCheckedRequest columnRequest(TableUse use, String column) {
+    return tagCheckedRequest(
+        new ColumnObject(use.table().database(), use.table().table(), column),
+        use.viewColumnSources().getOrDefault(column, Set.of()),
+        tagsOfTable(use.table()).hasParameterForColumn(column));
+  }
+
+  /**
+   * The rows of a view inherit the tags of whole tables and databases below it, also where no
+   * column comes from them, as in {@code count(*)} or a join.
+   */
+  private TagCheckedRequest rowRequest(TableUse use, List<TagCheckedRequest> columns) {
+    Set<TableName> tables = viewReferences.tablesBelow(use.table());
+    columns.forEach(each -> each.origins().forEach(origin -> tables.remove(origin.table())));
+    TableTags tags = tagsOfTable(use.table());
+    return tagCheckedRequest(
+        new TableObject(use.table().database(), use.table().table()),
+        tables.stream()
+            .map(table -> new SourceColumn(table, UNTAGGED_COLUMN))
+            .collect(Collectors.toSet()),
+        columns.isEmpty()
+            ? use.viewColumnSources().keySet().stream().anyMatch(tags::hasParameterForColumn)
+            : use.resultAffectingColumns().stream().allMatch(tags::hasParameterForColumn));
+  }
+
+  private TagCheckedRequest tagCheckedRequest(
+      SecurableObject.InTable object, Set<SourceColumn> origins, boolean hasOwnTags) {
+    Set<String> tags =
+        TagCheckedRequest.importedTags(context.accessControl().tagPolicies(), origins);
+    origins.forEach(
+        each -> tags.addAll(tagsOfTable(each.table()).effectiveTagsOfColumn(each.column())));
+    List<String> editors =
+        context
+            .catalog()
+            .table(object.tableName())
+            .filter(view -> hasOwnTags)
+            .map(
                 view ->
-                    Stream.of(view.owner(), view.parameters().getOrDefault("last_modified_by", "")))
-            .flatMap(user -> control.policySubqueryRules().editorIdentity(user).stream())
-            .noneMatch(
-                user ->
-                    control.tagPolicies().denies(new AccessContext(user, "", ""), read, inherited));
+                    List.of(view.owner(), view.parameters().getOrDefault("last_modified_by", "")))
+            .orElse(List.of());
+    return new TagCheckedRequest(
+        new AccessRequest(AccessAction.SELECT, object), origins, tags, policyVersion, editors);
   }
 
   private TableTags tagsOfTable(TableName table) {

@@ -1,5 +1,6 @@
 package io.nyala.planner.authorization;
 
+import io.nyala.planner.logical.ColumnLineage.SourceColumn;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
@@ -13,6 +14,7 @@ import io.nyala.spi.security.TablePolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -171,6 +173,19 @@ public final class GrantedAccess {
     return appliedPolicies.stream().map(AppliedPolicy::table).toList();
   }
 
+  /** Returns, for each view column that the statement uses, that column and all its origins. */
+  public List<Set<SourceColumn>> viewColumnsWithOrigins() {
+    List<Set<SourceColumn>> all = new ArrayList<>();
+    for (TagCheckedRequest each : tagCheckedRequests) {
+      if (each.request().object() instanceof ColumnObject column) {
+        Set<SourceColumn> columns = new HashSet<>(each.origins());
+        columns.add(new SourceColumn(column.tableName(), column.column()));
+        all.add(columns);
+      }
+    }
+    return all;
+  }
+
   /** Returns whether the user may select a column directly, and not only through a view. */
   public boolean mayRead(TableName table, String column) {
     return accessControl.isAllowed(
@@ -242,8 +257,7 @@ public final class GrantedAccess {
     if (!grantedPrivileges.isEmpty()) {
       accessControl.require(current, grantedPrivileges);
     }
-    tagCheckedRequests.forEach(
-        each -> accessControl.tagPolicies().require(current, each.request(), each.tags()));
+    tagCheckedRequests.forEach(each -> each.require(accessControl, current));
     new ViewShares(accessControl, current).require(viewReads.all());
     appliedPolicies.forEach(applied -> requirePolicyUnchanged(current, applied));
     if (!editorReads.stream().allMatch(read -> read.isAllowed(accessControl, current))) {
@@ -326,8 +340,7 @@ public final class GrantedAccess {
     if (!grantedPrivileges.isEmpty()) {
       current.require(newContext, grantedPrivileges);
     }
-    tagCheckedRequests.forEach(
-        each -> current.tagPolicies().require(newContext, each.request(), each.tags()));
+    tagCheckedRequests.forEach(each -> each.require(current, newContext));
     shares.require(viewReads.all());
     return Optional.of(
         new GrantedAccess(

@@ -9,10 +9,13 @@ import io.nyala.spi.security.AccessControl;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Collects which view refers to which table, during one pass of the analysis. */
 public final class ViewReferences {
@@ -68,5 +71,14 @@ public final class ViewReferences {
         (view, below) ->
             reads.addAll(ViewRead.among(below.stream().map(Supplier::get).toList(), view, signer)));
     return reads;
+  }
+
+  /** Returns the tables and views that an outermost view reads, at any depth. */
+  Set<TableName> tablesBelow(TableName view) {
+    return references.getOrDefault(view, List.of()).stream()
+        .map(Supplier::get)
+        .filter(reference -> !reference.isStored())
+        .map(reference -> reference.source().table())
+        .collect(Collectors.toCollection(HashSet::new));
   }
 }

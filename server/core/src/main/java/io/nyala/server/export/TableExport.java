@@ -58,8 +58,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 
 /**
@@ -349,9 +347,8 @@ final class TableExport implements CompiledStatement {
     Map<String, Set<String>> tags = new HashMap<>();
     for (Column column : table.allColumns()) {
       Set<String> ofColumn =
-          context.accessControl().tagPolicies().tagsOfColumn(table, column.name()).stream()
-              .map(TagPolicies::nameOf)
-              .collect(Collectors.toCollection(TreeSet::new));
+          context.accessControl().tagPolicies().tagsOfColumn(table, column.name());
+      TagPolicies.requireNoAttributes(ofColumn);
       if (!ofColumn.isEmpty()) {
         tags.put(column.name(), ofColumn);
       }

@@ -10,13 +10,17 @@ import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.TagPolicies;
 import io.nyala.storage.commit.DirectoryTarget;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.write.WriteTarget;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,16 +69,66 @@ final class InheritedTags {
    */
   private static Map<String, Set<String>> missingTags(
       TableName table, List<Column> columns, TableTags storedTags, WriteSource write) {
-    Analysis analysis = write.analysis();
-    CatalogSnapshot catalog = write.context().catalog();
     TagPolicies policies = write.context().accessControl().tagPolicies();
-    List<Set<SourceColumn>> lineage = analysis.lineage();
-    Set<String> tagsFromViews = viewTags(analysis, catalog);
+    List<Set<String>> tags = tagsOfOutput(write);
     Map<String, Set<String>> missing = new HashMap<>();
     for (int i = 0; i < columns.size(); i++) {
       String column = columns.get(i).name();
+      Set<String> missingColumnTags =
+          policies.missingTags(
+              tags.get(i), new ColumnObject(table.database(), table.table(), column), storedTags);
+      if (!missingColumnTags.isEmpty()) {
+        missing.put(column, missingColumnTags);
+      }
+    }
+    return missing;
+  }
+
+  /** Refuses to write tagged values into a directory if they would outlive or escape their tags. */
+  static void checkDirectory(WriteTarget target, WriteSource source) {
+    if (!DirectoryTarget.isDirectoryTarget(target.table().name())) {
+      return;
+    }
+    Set<String> tags = new TreeSet<>();
+    tagsOfOutput(source).forEach(tags::addAll);
+    TagPolicies.requireNoAttributes(tags);
+    String location = target.table().location();
+    if (!tags.isEmpty()
+        && !source.scope().context().overlappingTables().apply(location).isEmpty()) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "Cannot write tagged values to "
+              + location
+              + ": a table would show these files without the tags. Use INSERT OVERWRITE TABLE, or another directory");
+    }
+  }
+
+  /** Returns the tags of each column of the query's output. */
+  private static List<Set<String>> tagsOfOutput(WriteSource write) {
+    Analysis analysis = write.analysis();
+    CatalogSnapshot catalog = write.context().catalog();
+    TagPolicies policies = write.context().accessControl().tagPolicies();
+    Set<String> tagsFromViews = viewTags(analysis, catalog);
+    // The lineage has only columns of tables. A view column counts wherever one of its origins
+    // does.
+    Map<Set<SourceColumn>, Set<SourceColumn>> viewColumnsByOrigins = new HashMap<>();
+    for (Set<SourceColumn> columns : analysis.grantedAccess().viewColumnsWithOrigins()) {
+      Set<SourceColumn> stored = new HashSet<>(columns);
+      stored.removeIf(
+          each -> catalog.table(each.table()).filter(TableSnapshot::isView).isPresent());
+      viewColumnsByOrigins.computeIfAbsent(stored, key -> new HashSet<>()).addAll(columns);
+    }
+    List<Set<String>> output = new ArrayList<>();
+    for (Set<SourceColumn> lineage : analysis.lineage()) {
+      Set<SourceColumn> origins = new HashSet<>(lineage);
+      viewColumnsByOrigins.forEach(
+          (stored, columns) -> {
+            if (stored.isEmpty() || !Collections.disjoint(lineage, stored)) {
+              columns.stream().filter(each -> !stored.contains(each)).forEach(origins::add);
+            }
+          });
       Set<String> tags = new TreeSet<>(tagsFromViews);
-      for (SourceColumn origin : lineage.get(i)) {
+      for (SourceColumn origin : origins) {
         catalog
             .table(origin.table())
             .ifPresent(
@@ -83,14 +137,9 @@ final class InheritedTags {
                   tags.addAll(metadataTableTags(source, analysis, policies));
                 });
       }
-      Set<String> missingColumnTags =
-          policies.missingTags(
-              tags, new ColumnObject(table.database(), table.table(), column), storedTags);
-      if (!missingColumnTags.isEmpty()) {
-        missing.put(column, missingColumnTags);
-      }
+      output.add(tags);
     }
-    return missing;
+    return output;
   }
 
   /**

@@ -133,6 +133,7 @@ record InsertRunner(
     WriteSource first = writes.get(0).source();
     List<TargetFill> fills = new ArrayList<>();
     for (PlannedWrite write : writes) {
+      InheritedTags.checkDirectory(write.target(), write.source());
       WriteTarget target =
           write
               .target()

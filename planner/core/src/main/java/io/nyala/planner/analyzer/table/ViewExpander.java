@@ -21,6 +21,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.security.TablePolicy;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -82,8 +83,12 @@ final class ViewExpander {
               + query.fields().size()
               + ". Create the view again");
     }
-    if (!analysisContext.accessTracker().isSecondPass() && needsInheritedTags(view, use)) {
-      List<Set<SourceColumn>> lineage = ColumnLineage.of(query.rel());
+    if (!analysisContext.accessTracker().isSecondPass()
+        && use.authorizationMode() != AuthorizationMode.POLICY) {
+      List<Set<SourceColumn>> lineage =
+          needsInheritedTags(view, use)
+              ? ColumnLineage.of(query.rel())
+              : Collections.nCopies(columns.size(), Set.of());
       for (int i = 0; i < columns.size(); i++) {
         Set<SourceColumn> origins = new LinkedHashSet<>(lineage.get(i));
         // ColumnLineage finds only columns of tables, because nested views are already expanded in
@@ -92,9 +97,12 @@ final class ViewExpander {
         query.fields().get(i).sourceTableColumns().stream()
             .filter(columnUse -> columnUse.tableUse().isView())
             .forEach(
-                columnUse ->
-                    origins.add(
-                        new SourceColumn(columnUse.tableUse().table(), columnUse.column())));
+                columnUse -> {
+                  TableUse nested = columnUse.tableUse();
+                  origins.add(new SourceColumn(nested.table(), columnUse.column()));
+                  origins.addAll(
+                      nested.viewColumnSources().getOrDefault(columnUse.column(), Set.of()));
+                });
         use.viewColumnSources().put(columns.get(i).name(), origins);
       }
     }
