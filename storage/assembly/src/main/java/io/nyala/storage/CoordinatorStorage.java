@@ -44,7 +44,6 @@ import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.MetastoreTransactions;
 import io.nyala.storage.metastore.ReaderTransactions;
 import io.nyala.storage.metastore.ScheduledQueryStore;
-import io.nyala.storage.metastore.TablesByLocation;
 import io.nyala.storage.metastore.WriterTransactions;
 import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.metastore.client.MetastoreAddress;
@@ -170,8 +169,7 @@ public final class CoordinatorStorage implements AutoCloseable {
             commitLog,
             new ReaderTransactions(metastoreClient, locks, user, coordinator),
             ioPools.executorForHost(""));
-    TablesByLocation owners = catalog.metastore().tablesByLocation();
-    hdfs.useOwners(owners::ownersIn);
+    hdfs.useOwners(catalog.metastore().tablesByLocation().ownerSearch());
     catalog
         .metastore()
         .constraints()

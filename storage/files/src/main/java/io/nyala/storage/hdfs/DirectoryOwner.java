@@ -20,7 +20,7 @@ public record DirectoryOwner(
     PARTITION,
     /** The Avro schema of a table. */
     SCHEMA_FILE,
-    /** A further directory that a property of a table names. */
+    /** A further directory that the format, a property or the manifests of a table name. */
     DATA_PATH,
     /** The topic or remote table that a table shows, under a made-up path. */
     REMOTE_DATA,

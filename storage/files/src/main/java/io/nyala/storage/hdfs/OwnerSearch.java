@@ -1,8 +1,10 @@
 package io.nyala.storage.hdfs;
 
+import io.nyala.spi.catalog.TableName;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.hadoop.fs.Path;
 
@@ -24,4 +26,18 @@ public interface OwnerSearch {
       Collection<Path> directories,
       Predicate<DirectoryOwner> isOwn,
       boolean needsSharers);
+
+  /**
+   * Checks that every other table with exactly one of the directories shares it on purpose.
+   *
+   * @param table the table whose files are to be replaced; empty for INSERT OVERWRITE DIRECTORY
+   * @param oldestFileMillis the earliest modification time of these files
+   * @param action completes "Cannot …"
+   */
+  default void requireSharedOnPurpose(
+      HdfsAccess hdfs,
+      Optional<TableName> table,
+      Collection<Path> directories,
+      long oldestFileMillis,
+      String action) {}
 }

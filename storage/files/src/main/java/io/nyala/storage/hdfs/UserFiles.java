@@ -1,5 +1,6 @@
 package io.nyala.storage.hdfs;
 
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
@@ -157,7 +158,7 @@ public final class UserFiles {
 
   /**
    * Checks that files which were listed in directories may be replaced. An owner of exactly such a
-   * directory shares it on purpose, and does not count, unless the files lie in its {@link
+   * directory is left to {@link #requireSharedOnPurpose}, unless the files lie in its {@link
    * #FORMAT_DIRECTORY} or it is an Iceberg table.
    *
    * @param roots the directories of the table and of its relocated partitions
@@ -219,6 +220,17 @@ public final class UserFiles {
                 }
               }
             });
+  }
+
+  /** See {@link OwnerSearch#requireSharedOnPurpose}. */
+  public void requireSharedOnPurpose(
+      Optional<TableName> table,
+      Collection<Path> directories,
+      long oldestFileMillis,
+      String action) {
+    if (!directories.isEmpty()) {
+      owners.requireSharedOnPurpose(hdfs, table, directories, oldestFileMillis, action);
+    }
   }
 
   /** Looks for Iceberg's metadata at and above the directories, up to that of a database. */

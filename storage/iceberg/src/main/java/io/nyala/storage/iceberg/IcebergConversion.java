@@ -19,7 +19,6 @@ import io.nyala.storage.commit.log.CommitRecord;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.iceberg.NameMappingBuilder.FileSchema;
 import io.nyala.storage.metastore.ConstraintTransfer;
-import io.nyala.storage.metastore.ConvertedDirectories;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageFormats;
@@ -193,14 +192,7 @@ public record IcebergConversion(IcebergCatalog catalog, IcebergCaller caller, Ta
     }
     String nameMapping = nameMapping(table, initialMetadata, schemas);
     requireValuesWithinTypes(source);
-    Map<String, String> added = new HashMap<>(new TableTags(properties).tagParameters());
-    added.putAll(
-        ConvertedDirectories.parametersFor(
-            source.partitions().stream()
-                .map(partition -> catalog.normalizeLocation(partition.location()))
-                .filter(path -> path.startsWith(location + "/"))
-                .map(path -> path.substring(location.length()))
-                .toList()));
+    Map<String, String> added = new TableTags(properties).tagParameters();
     MetastoreOperations operations =
         new MetastoreOperations(
             catalog,

@@ -100,12 +100,17 @@ public final class SharedData {
         TableLocation location = TableLocation.of(alias);
         Directory own = new Directory(table, location.path(), directory.equals(table.location()));
         for (DirectoryOwner owner :
-            othersAround(location, name, Set.of(Kind.TABLE, Kind.PARTITION))) {
+            othersAround(location, name, Set.of(Kind.TABLE, Kind.PARTITION, Kind.DATA_PATH))) {
           TableLocation place = TableLocation.of(owner.location());
           String path = place.path();
           TableLocation shared = path.length() > location.path().length() ? place : location;
           if (own.mayRead(path)) {
             load(owner, isOrdinary)
+                // Tables with manifests can write to one data path without sharing a file.
+                .filter(
+                    other ->
+                        owner.kind() != Kind.DATA_PATH
+                            || !table.has(TableCapability.FILE_MANIFESTS))
                 .flatMap(
                     other -> compare(own, new Directory(other, path, owner.kind() == Kind.TABLE)))
                 .map(sharer -> withTenantClaim(sharer, name, shared, tenantsByDatabase))
@@ -150,9 +155,16 @@ public final class SharedData {
     }
 
     boolean readsSubdirectories() {
+      if (!isRoot && table.has(TableCapability.FILE_MANIFESTS)) {
+        return path.equals(rootPath()); // See ImportedDirectories.of.
+      }
       return !(isRoot && table.isPartitioned())
           && !table.has(TableCapability.FILE_MANIFESTS)
           && !table.has(TableCapability.METASTORE_TRANSACTIONS);
+    }
+
+    String rootPath() {
+      return TableLocation.of(table.location()).path();
     }
 
     /** Returns whether a directory inside this one is named like a partition or a format's part. */
@@ -165,7 +177,9 @@ public final class SharedData {
   }
 
   private Optional<Sharer> compare(Directory own, Directory other) {
-    boolean hasPriorClaim = other.isRoot() && hasDefaultDirectory(other.table());
+    boolean hasPriorClaim =
+        (other.path() + "/").startsWith(other.rootPath() + "/")
+            && hasDefaultDirectory(other.table());
     boolean isShared = other.table().has(TableCapability.FILES);
 
     if (other.path().length() > own.path().length() && !own.hasPart(other.path())) {

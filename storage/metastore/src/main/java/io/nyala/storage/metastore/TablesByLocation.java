@@ -10,9 +10,11 @@ import io.nyala.storage.hdfs.DirectoryEvidence;
 import io.nyala.storage.hdfs.DirectoryOwner;
 import io.nyala.storage.hdfs.DirectoryOwner.Kind;
 import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.hdfs.OwnerSearch;
 import io.nyala.storage.hdfs.UserFiles;
 import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.CatalogWalk;
+import io.nyala.storage.metastore.location.ImportedDirectories;
 import io.nyala.storage.metastore.location.LocationIndex;
 import io.nyala.storage.metastore.location.OwnerMap;
 import io.nyala.storage.metastore.location.TableLocation;
@@ -52,6 +54,7 @@ public final class TablesByLocation {
   private final LocationIndex index;
   private final Function<String, Set<String>> directoryAliases;
   private volatile Map<TableLocation, String> tenantsByPath = Map.of();
+  private volatile ImportedDirectories imports;
   private volatile long sharingCheckedNanos = System.nanoTime() - RECENT_NANOS;
 
   /**
@@ -66,6 +69,23 @@ public final class TablesByLocation {
     this.directoryAliases = directoryAliases;
     this.catalog = catalog;
     this.index = index;
+    // The first load can start before the formats exist.
+    this.imports =
+        table -> {
+          index.markOutdated(table.name());
+          return Set.of(table.location());
+        };
+    index.useImports(table -> imports.of(table));
+  }
+
+  /** Connects the reader of Iceberg's manifests. */
+  public void useImports(ImportedDirectories reader) {
+    imports = reader;
+  }
+
+  /** Returns the lookups for deletions. */
+  public OwnerSearch ownerSearch() {
+    return new DeletionOwners(this, catalog, index);
   }
 
   /** Returns the lookups for queries. */
@@ -201,24 +221,35 @@ public final class TablesByLocation {
     }
   }
 
-  private List<TableName> indexedTablesOverlapping(String location) {
+  /** Returns the known owners of rows at, above or inside a location. */
+  Stream<DirectoryOwner> rowOwnersAround(String location) {
     return aliasesOf(location).stream()
         .flatMap(
             alias ->
                 index.read(
                     map ->
-                        Stream.concat(map.above(alias).stream(), map.atOrInside(alias).stream())))
-        .filter(TablesByLocation::holdsRows)
-        .map(TablesByLocation::tableOf)
-        .distinct()
-        .toList();
+                        Stream.concat(
+                            // Many tables can name the same large directory, such as a bucket, as
+                            // their data path.
+                            map.above(alias).stream()
+                                .filter(
+                                    owner ->
+                                        holdsRows(owner)
+                                            || alias.isPartitionOf(
+                                                TableLocation.of(owner.location()))),
+                            map.atOrInside(alias).stream())))
+        .filter(owner -> holdsRows(owner) || owner.kind() == Kind.DATA_PATH);
+  }
+
+  private List<TableName> indexedTablesOverlapping(String location) {
+    return rowOwnersAround(location).map(TablesByLocation::tableOf).distinct().toList();
   }
 
   private static boolean holdsRows(DirectoryOwner owner) {
     return owner.kind() == Kind.TABLE || owner.kind() == Kind.PARTITION;
   }
 
-  private static TableName tableOf(DirectoryOwner owner) {
+  static TableName tableOf(DirectoryOwner owner) {
     return new TableName(owner.database(), owner.table());
   }
 
@@ -311,7 +342,7 @@ public final class TablesByLocation {
     return directoryAliases.apply(location).stream().map(TableLocation::of).toList();
   }
 
-  /** Implements {@link io.nyala.storage.hdfs.OwnerSearch}. */
+  /** Implements {@link OwnerSearch#find}. */
   public Map<Path, List<DirectoryOwner>> ownersIn(
       HdfsAccess hdfs,
       Collection<Path> directories,
@@ -344,13 +375,16 @@ public final class TablesByLocation {
             .filter(owner -> !seenFrom(directory, owner).isAt(directory))
             .forEach(owners::add);
         for (DirectoryOwner outer : index.read(map -> map.above(alias))) {
-          if (outer.kind() == Kind.TABLE && !isIgnored.test(outer)) {
+          TableLocation root = TableLocation.of(outer.location());
+          if (outer.kind() == Kind.DATA_PATH && alias.isPartitionOf(root)) {
+            owners.add(outer.withLocation(root.fileSystem() + alias.path()));
+          } else if (outer.kind() == Kind.TABLE && !isIgnored.test(outer)) {
             owners.addAll(usualPartitionsIn(alias, outer, partitionNames));
             if (isPartOfFormat(alias, outer)) {
               owners.add(
                   new DirectoryOwner(
                       Kind.DATA_PATH,
-                      TableLocation.of(outer.location()).fileSystem() + alias.path(),
+                      root.fileSystem() + alias.path(),
                       outer.database(),
                       outer.table(),
                       List.of()));
@@ -386,12 +420,25 @@ public final class TablesByLocation {
           .filter(
               table ->
                   table.has(TableCapability.FILE_MANIFESTS)
-                      ? isLayout || ConvertedDirectories.mayHoldFiles(table.parameters(), relative)
+                      ? isLayout || mayHaveImported(table, directory)
                       : isLayout && table.has(TableCapability.METASTORE_TRANSACTIONS))
           .isPresent();
     } catch (NyalaException e) {
       throw OwnerMap.unknownOwnersError(); // The cause can name a table that the user may not see.
     }
+  }
+
+  /**
+   * Asks the table itself, because the index can lack a conversion without the notification log.
+   */
+  private boolean mayHaveImported(TableSnapshot table, TableLocation inner) {
+    return ImportedDirectories.mayHaveImports(table.parameters())
+        && (inner.isPartitionOf(TableLocation.of(table.location()))
+            || imports.of(table).stream()
+                .anyMatch(
+                    directory ->
+                        directory.equals(table.location())
+                            || TableLocation.of(directory).isAtOrBelow(inner.path())));
   }
 
   private void requireKnownOwners(

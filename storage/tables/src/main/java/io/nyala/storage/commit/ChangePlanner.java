@@ -255,6 +255,16 @@ final class ChangePlanner {
                 && owner.kind() != DirectoryOwner.Kind.SCHEMA_FILE
                 && replaced.contains(owner.partitionValues()),
         action);
+    files.values().removeIf(List::isEmpty);
+    userFiles.requireSharedOnPurpose(
+        Optional.of(table).filter(name -> !DirectoryTarget.isDirectoryTarget(name)),
+        files.keySet(),
+        oldFiles.values().stream()
+            .flatMap(List::stream)
+            .mapToLong(DataFile::modificationTime)
+            .min()
+            .orElse(0),
+        action);
   }
 
   /** Fetches those of the named partitions that exist. Both maps have the keys of {@code names}. */

@@ -94,6 +94,10 @@ public record PartitionMoves(
                       tableEditor.addColumnTags(table.name(), context.user(), missingTags);
                       mark.ifPresent(found -> tableEditor.setSharingMark(table.name(), found));
                       if (keys.isEmpty()) {
+                        if (mark.isPresent()) {
+                          tableEditor.alterParameters(
+                              table.name(), context.user(), Map.of(SharingMark.ON_PURPOSE, "true"));
+                        }
                         tableEditor.setLocation(table.name(), context.user(), location);
                       } else {
                         tableEditor.setPartitionLocation(

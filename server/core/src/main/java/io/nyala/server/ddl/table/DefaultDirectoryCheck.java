@@ -62,7 +62,7 @@ final class DefaultDirectoryCheck {
           .warn(
               "The default directory of "
                   + table.name()
-                  + " holds files of another table, which may have been renamed. Writing to one changes both."
+                  + " holds files of another table, which may have been renamed. Writing to one changes both, so overwrites are refused."
                   + " To separate them, use ALTER TABLE … SET LOCATION");
     }
   }

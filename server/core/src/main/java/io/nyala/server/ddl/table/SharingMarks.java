@@ -50,7 +50,12 @@ public final class SharingMarks {
       StatementContext context, NewTable table, String location) {
     Map<String, String> parameters = new HashMap<>(table.parameters());
     forLocations(context, table.name(), List.of(location))
-        .ifPresent(mark -> parameters.put(SharingMark.PARAMETER, mark.encode()));
+        .ifPresent(
+            mark -> {
+              parameters.put(SharingMark.PARAMETER, mark.encode());
+              parameters.putIfAbsent(
+                  SharingMark.ON_PURPOSE, String.valueOf(table.location().isPresent()));
+            });
     return parameters;
   }
 }

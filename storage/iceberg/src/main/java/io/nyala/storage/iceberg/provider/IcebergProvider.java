@@ -9,6 +9,7 @@ import io.nyala.storage.hdfs.ParallelCalls;
 import io.nyala.storage.iceberg.IcebergCatalog;
 import io.nyala.storage.iceberg.IcebergConversion;
 import io.nyala.storage.iceberg.IcebergTables;
+import io.nyala.storage.iceberg.ManifestDirectories;
 import io.nyala.storage.iceberg.MetastoreCommits;
 import io.nyala.storage.iceberg.rest.RestCatalogs;
 import io.nyala.storage.iceberg.rest.RestTables;
@@ -41,6 +42,7 @@ public final class IcebergProvider implements TableProvider {
     var tables =
         new IcebergTables(
             hdfs, services.locations(), config, restCatalogs::directoriesForbiddenFor, executor);
+    metastore.tablesByLocation().useImports(new ManifestDirectories(tables));
     var restTables = new RestTables(restCatalogs, metastore, tables, hdfs);
     var commits =
         new MetastoreCommits(metastore, services.locks(), config.conditionalIcebergCommits());

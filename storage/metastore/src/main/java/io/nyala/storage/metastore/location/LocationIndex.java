@@ -107,6 +107,16 @@ public final class LocationIndex implements AutoCloseable {
     var unused = loadThread.scheduleWithFixedDelay(this::reloadIfOld, 1, 1, TimeUnit.MINUTES);
   }
 
+  /** See {@link OwnerSource#useImports}. */
+  public void useImports(ImportedDirectories imports) {
+    source.useImports(imports);
+  }
+
+  /** Returns whether a load was ever requested, as it is at the start of a coordinator. */
+  public synchronized boolean isStarted() {
+    return lastScheduledLoad > 0;
+  }
+
   /** Runs a lookup, which may miss changes since the last {@link #refresh} and must not block. */
   public synchronized <T> T read(Function<OwnerMap, T> lookup) {
     return lookup.apply(owners);
@@ -288,11 +298,23 @@ public final class LocationIndex implements AutoCloseable {
     if (!isNew && hasMoved && table.getPartitionKeysSize() > 0) {
       markOutdated(name); // No event says which partitions have moved along.
     }
+    List<String> dataPaths =
+        owners.definitionOf(formerName).stream()
+            .filter(owner -> owner.kind() == DirectoryOwner.Kind.DATA_PATH)
+            .map(DirectoryOwner::location)
+            .toList();
     if (!name.equals(formerName)) {
       apply(name, map -> map.copyPartitions(map.partitionsOf(formerName), name));
       remove(formerName);
     }
     apply(name, map -> map.putDefinition(name, definition));
+    if (OwnedPaths.mayHaveImports(table)) {
+      apply(name, map -> map.addDataPaths(name, dataPaths));
+      markOutdated(name); // Only the manifests say whether files were imported.
+    }
+    if (outdated.containsKey(name) && !isIncomplete() && !updateThread.isShutdown()) {
+      var unused = updateThread.submit(this::loadOutdated); // Queries do not refresh the index.
+    }
   }
 
   /** Records that partitions were dropped, added or altered. */

@@ -8,6 +8,7 @@ import io.nyala.storage.hdfs.DirectoryOwner.Kind;
 import io.nyala.storage.metastore.client.CatalogWalk;
 import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
+import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.ProcessorCapabilities;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -70,11 +71,17 @@ public final class LocationLoader implements OwnerSource {
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
   private final MetastoreClient client;
+  private volatile ImportedDirectories imports = table -> Set.of();
   private volatile boolean hasTableProjection = true;
   private volatile boolean hasPartitionProjection = true;
 
   public LocationLoader(MetastoreClient client) {
     this.client = client;
+  }
+
+  @Override
+  public void useImports(ImportedDirectories reader) {
+    imports = reader;
   }
 
   /** An error names no database and no table. */
@@ -198,6 +205,9 @@ public final class LocationLoader implements OwnerSource {
       calls += 1 + batch.size() / WHOLE_TABLES_PER_COUNTED_CALL;
       for (Table table : tables) {
         TableName name = OwnedPaths.nameOf(table);
+        if (OwnedPaths.mayHaveImports(table) && into.directoryOf(name).isPresent()) {
+          into.addDataPaths(name, imports.of(MetastoreObjects.table(table, 0)));
+        }
         if (table.getPartitionKeysSize() > 0 && into.directoryOf(name).isPresent()) {
           List<PartitionDirectory> partitions = read(name, () -> partitionDirectories(name), into);
           partitions.forEach(partition -> OwnedPaths.putPartition(table, partition, into));

@@ -78,6 +78,10 @@ final class OwnedPaths {
             .matches(".*(Avro|Kafka|Jdbc)SerDe");
   }
 
+  static boolean mayHaveImports(Table table) {
+    return table.isSetParameters() && ImportedDirectories.mayHaveImports(table.getParameters());
+  }
+
   private static boolean isAvro(Table table) {
     return table.getSd().isSetSerdeInfo()
         && String.valueOf(table.getSd().getSerdeInfo().getSerializationLib()).endsWith("AvroSerDe");

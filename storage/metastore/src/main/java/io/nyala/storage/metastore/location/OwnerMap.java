@@ -7,6 +7,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.hdfs.DirectoryOwner;
 import io.nyala.storage.hdfs.DirectoryOwner.Kind;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -177,6 +178,16 @@ public final class OwnerMap {
         .computeIfAbsent(name.database(), database -> new HashMap<>())
         .put(name.table(), List.copyOf(owners));
     owners.forEach(this::link);
+  }
+
+  void addDataPaths(TableName name, Collection<String> locations) {
+    putDefinition(
+        name,
+        Stream.concat(
+                definitionOf(name).stream(),
+                OwnedPaths.of(Kind.DATA_PATH, name, locations.stream()).stream())
+            .distinct()
+            .toList());
   }
 
   void putPartition(TableName table, List<String> values, String location) {

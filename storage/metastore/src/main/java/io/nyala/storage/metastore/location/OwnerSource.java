@@ -30,4 +30,7 @@ public interface OwnerSource {
    * @return the number of calls that it took
    */
   int loadDetails(Collection<TableName> names, OwnerMap into);
+
+  /** Connects the reader of manifests, which {@link #loadDetails} then asks. */
+  default void useImports(ImportedDirectories imports) {}
 }

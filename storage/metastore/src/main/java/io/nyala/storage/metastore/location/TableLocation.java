@@ -44,6 +44,13 @@ public record TableLocation(String fileSystem, String bucket, String path) {
     return bucket.equals(other.bucket) && (isAtOrBelow(other.path) || other.isAtOrBelow(path));
   }
 
+  /** Returns whether this is the given directory, or lies in it under names like key=value. */
+  public boolean isPartitionOf(TableLocation root) {
+    return bucket.equals(root.bucket)
+        && isAtOrBelow(root.path)
+        && path.substring(root.path.length()).matches("(/[^/=]+=[^/]*)*");
+  }
+
   public boolean isAtOrBelow(String directory) {
     return path.startsWith(directory)
         && (path.length() == directory.length()

@@ -13,6 +13,12 @@ public record SharingMark(int rank, String user) {
   /** The table parameter. Statements cannot set it. */
   public static final String PARAMETER = "nyala.files.shared.by";
 
+  /**
+   * The table parameter that says whether a statement has named the shared directory. Users may set
+   * it.
+   */
+  public static final String ON_PURPOSE = "nyala.files.shared";
+
   private static final Pattern FORMAT = Pattern.compile("(\\d{1,9}):(.*)");
 
   public static SharingMark of(Map<String, String> parameters) {

@@ -1,0 +1,172 @@
+package io.nyala.inprocess.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nyala.inprocess.secrecy.LocalServer;
+import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.spi.security.AccessAction;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.iceberg.DataFiles;
+import org.apache.iceberg.mapping.MappingUtil;
+import org.apache.iceberg.mapping.NameMappingParser;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A table cannot destroy the files that a renamed table has kept, or that an Iceberg table has
+ * imported.
+ */
+final class InheritedFilesTest {
+  private static final String PURGE = " tblproperties ('external.table.purge'='true')";
+  private final TestAccessControl policies = new TestAccessControl();
+  @TempDir private Path directory;
+  private LocalServer server;
+  private LocalServer.Client admin;
+
+  @BeforeEach
+  void start() throws Exception {
+    server = LocalServer.withLocks(directory);
+    admin = server.client(TestAccessControl.ADMIN, policies);
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  private void run(String... statements) {
+    for (String sql : statements) {
+      assertThat(admin.ask(sql.replace("~", directory + "/warehouse/default.db")).error())
+          .as(sql)
+          .isEmpty();
+    }
+  }
+
+  private void assertRefused(String... statements) {
+    for (String sql : statements) {
+      assertThat(admin.ask(sql).error()).as(sql).contains("another table");
+    }
+  }
+
+  private String rows(String table) {
+    run("refresh " + table);
+    return admin.ask("select a from " + table + " order by a").text();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void renamedTableKeepsItsRows(boolean isByOtherEngine) throws Exception {
+    run(
+        "create external table t (a int)" + PURGE,
+        "insert into t values (1)",
+        "alter table t rename to backup");
+    if (isByOtherEngine) {
+      var table = server.metastore().table("default", "backup").deepCopy();
+      table.setTableName("t");
+      table.setCreateTime(Integer.MAX_VALUE);
+      server.metastore().create(table);
+    } else {
+      run("create external table t (a int)" + PURGE);
+    }
+    Path file = Files.writeString(directory.resolve("loaded"), "3");
+
+    assertRefused(
+        "insert overwrite table t values (2)",
+        "truncate table t",
+        "truncate table backup",
+        "load data inpath 'file:" + file + "' overwrite into table t");
+    run("drop table t purge");
+
+    assertThat(rows("backup")).isEqualTo("[[1]]");
+    assertThat(file).exists();
+    run("truncate table backup");
+  }
+
+  @Test
+  void onlyThePartitionsOfTheRenamedTableAreRefused() {
+    String create = "create external table t (a int) partitioned by (p int)" + PURGE;
+    run(
+        create,
+        "insert into t values (1, 1)",
+        "alter table t rename to backup",
+        create,
+        "insert into t values (2, 2)",
+        "insert overwrite table t partition (p=2) values (3)");
+
+    assertRefused("insert overwrite table t partition (p=1) values (2)");
+    run("msck repair table t", "alter table t set location '~/other'", "alter table t rename to u");
+    assertRefused("truncate table u");
+    run("alter table u drop partition (p=1)");
+
+    assertThat(rows("backup")).isEqualTo("[[1]]");
+  }
+
+  @Test
+  void sharingOnPurposeChangesAllTables() {
+    String create = "create external table t (a int)";
+    run(
+        "create external table latest (a int)",
+        create,
+        "insert into t values (1)",
+        "create external table peek (a int) location '~/t'",
+        "alter table latest set location '~/t'",
+        "drop table t",
+        create,
+        "insert overwrite table t values (2)",
+        "alter table t rename to backup",
+        create + " tblproperties ('nyala.files.shared'='true')",
+        "insert overwrite table t values (3)");
+
+    assertThat(rows("peek") + rows("latest") + rows("backup")).isEqualTo("[[3]][[3]][[3]]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ice/2026/01", "ice/data/old", "elsewhere", "plain"})
+  void importedFilesStayAndKeepTheirPolicies(String path) throws Exception {
+    run(
+        "create table ice (a int) stored by iceberg",
+        "insert into ice values (0)",
+        "create external table plain (a int) stored as orc location '~/" + path + "'" + PURGE,
+        "insert into plain values (1)",
+        "alter table plain set owner user ann");
+    policies
+        .allow("ann", "default/plain")
+        .allow("ann", AccessAction.ALTER, "default/plain")
+        .allow("ann", "default/ice")
+        .rowFilter("ann", "default.ice", "a = 0");
+    assertThat(server.client("ann", policies).ask("select a from plain").text()).isEqualTo("[[1]]");
+    File file =
+        server.location("plain").toFile().listFiles((parent, name) -> !name.matches("[._].*"))[0];
+    var ice = server.icebergTable("ice");
+    ice.updateProperties()
+        .set(
+            "schema.name-mapping.default",
+            NameMappingParser.toJson(MappingUtil.create(ice.schema())))
+        .commit();
+    ice.newAppend()
+        .appendFile(
+            DataFiles.builder(ice.spec())
+                .withPath("file:" + file)
+                .withFormat("orc")
+                .withFileSizeInBytes(file.length())
+                .withRecordCount(1)
+                .build())
+        .commit();
+    // This metastore has no notification log, and a location refreshes the index.
+    run("create external table unrelated (a int) location '~/unrelated'");
+
+    assertThat(server.client("ann", policies).ask("select a from plain").error())
+        .contains("data of another table");
+    assertRefused("truncate table plain", "insert overwrite table plain values (2)");
+    ice.newDelete().deleteFile("file:" + file).commit(); // An older snapshot still needs the file.
+    run("drop table plain");
+
+    assertThat(file).exists();
+  }
+}
