@@ -194,6 +194,25 @@ class PolicyGrantsTest {
   }
 
   @Test
+  void importedNamesWithMacrosRestrictEachMatchAndGrantNothing() {
+    String json =
+        """
+        {"service": "%s", "name": "%2$s", "resources": {"database": {"values": ["%2$s"]},
+          "table": {"values": ["sta${{USER.dept}}"]}, "column": {"values": ["*"]}},
+         "%3$s": [{"users": ["alice"], "accesses": [{"type": "select"}], "delegateAdmin": true}]}""";
+    List<RangerPolicy> imported =
+        List.of(
+            PolicyJson.read(json.formatted(SERVICE, "hr", "denyPolicyItems"), RangerPolicy.class),
+            PolicyJson.read(
+                json.formatted(SERVICE, "${{USER.site}}", "policyItems"), RangerPolicy.class));
+    admin.policies().importAll(imported, false, "root");
+    assertThat(mayGrant("staff")).isFalse();
+    assertThat(mayGrant("other")).isTrue();
+    Map<String, String> elsewhere = Map.of("database", "x", "table", "staff", "column", "*");
+    assertThat(grants.mayGrant(SERVICE, request("ben", "select", elsewhere), "alice")).isFalse();
+  }
+
+  @Test
   void aColumnIsHandedOnLikeItsTable() {
     Map<String, String> what = Map.of("database", "hr", "table", "staff", "column", "name");
     assertThat(grants.mayGrant(SERVICE, request("ben", "select", what), "alice")).isTrue();

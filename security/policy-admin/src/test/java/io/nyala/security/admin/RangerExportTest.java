@@ -103,6 +103,28 @@ final class RangerExportTest {
   }
 
   @Test
+  void macrosInNamesAreImportedAndFailClosed() throws Exception {
+    String policy =
+        """
+        {'service':'nyala_hive','name':'macro','policyType':2,
+         'resources':{'database':{'values':['home_${{USER.dept}}']},'table':{'values':['t']}},
+         'rowFilterPolicyItems':[{'users':['admin'],'accesses':[{'type':'select'}],'rowFilterInfo':{'filterExpr':'a=1'}}]}""";
+    assertThat(send("POST", API + "/policy", policy)).startsWith("400");
+    assertThat(upload(admin, POLICIES, export("policies", policy))).startsWith("200");
+    assertThat(send("GET", API + "/policy?serviceName=nyala_hive&resource:database=home_a", ""))
+        .startsWith("200");
+    assertThat(send("GET", API + "/policies/hive/for-resource?database=home_a&table=t", ""))
+        .startsWith("200");
+    assertThat(
+            send(
+                "POST",
+                "/nyala/v1/policies/evaluate",
+                """
+        {'service':'nyala_hive','questions':[{'user':'admin','access':'select','resource':{'database':'home_a','table':'t','column':'a'}}]}"""))
+        .contains("'allowed':false");
+  }
+
+  @Test
   void aFailedImportNamesEachBadPolicyAndStoresNone() throws Exception {
     String file =
         export(

@@ -70,9 +70,8 @@ public final class DelegatedAdministration {
       ServiceTags tags,
       List<RangerRole> roles) {
     this.serviceDef = serviceDef;
-    this.policies = policies;
-    policies.forEach(PolicyJson::fillAbsentLists);
-    this.tagPolicies = tagPolicies;
+    this.policies = policies.stream().map(PolicyHardening::withEvaluableNames).toList();
+    this.tagPolicies = tagPolicies.stream().map(PolicyHardening::withEvaluableNames).toList();
     this.tags = tags;
     this.roles = roles;
   }

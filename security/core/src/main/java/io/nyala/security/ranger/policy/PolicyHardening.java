@@ -206,6 +206,18 @@ public final class PolicyHardening {
                             : PolicyMacros::containsMacro));
   }
 
+  /** Returns a policy with its names as coordinators enforce them. Does not change the argument. */
+  static RangerPolicy withEvaluableNames(RangerPolicy policy) {
+    PolicyJson.fillAbsentLists(policy);
+    if (!hasUnevaluableName(policy)) {
+      return policy;
+    }
+    RangerPolicy copy = PolicyJson.copy(policy, RangerPolicy.class);
+    PolicyJson.fillAbsentLists(copy);
+    denyPossibleMatches(copy);
+    return copy;
+  }
+
   private static boolean isVariable(String name) {
     return PolicyMacros.containsMacro(name) || name.contains(OWNER_PLACEHOLDER);
   }
@@ -254,7 +266,7 @@ public final class PolicyHardening {
    * Replaces names that contain macros by patterns that match every name to which the macros can
    * expand.
    */
-  private static Map<String, RangerPolicyResource> widenMacrosToPatterns(
+  public static Map<String, RangerPolicyResource> widenMacrosToPatterns(
       Map<String, RangerPolicyResource> resources) {
     Map<String, RangerPolicyResource> widened = new HashMap<>(resources);
     widened.replaceAll(

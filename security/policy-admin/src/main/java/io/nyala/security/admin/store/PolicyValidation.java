@@ -104,8 +104,8 @@ final class PolicyValidation {
   }
 
   /**
-   * Accepts the patterns, scripts and macros in SQL that an imported or stored policy has. A Ranger
-   * Admin allows them, and coordinators apply the patterns and fail closed for the others.
+   * Accepts the patterns, scripts and macros that an imported or stored policy has. A Ranger Admin
+   * allows them, and coordinators apply the patterns and fail closed for the others.
    */
   void toleratePartsOf(RangerPolicy policy) {
     PolicyJson.fillAbsentLists(policy);
@@ -172,7 +172,8 @@ final class PolicyValidation {
       errors.add(
           "resources." + name + ": at least one value is required, and no value may be empty");
     }
-    if (resource.getValues().stream().anyMatch(value -> value.contains("${{"))) {
+    if (!toleratedParts.contains(Map.entry(name, resource))
+        && resource.getValues().stream().anyMatch(value -> value.contains("${{"))) {
       errors.add("resources." + name + ": ${{...}} macros are not supported in resource names");
     }
     if (Boolean.TRUE.equals(resource.getIsRecursive())

@@ -179,7 +179,7 @@ public final class PolicyWarnings {
     }
     if (PolicyHardening.hasUnevaluableName(policy)) {
       warnings.add(
-          "{OWNER} in a resource name cannot be evaluated here, so the policy grants nothing and"
+          "A macro or {OWNER} in a resource name cannot be evaluated here, so the policy grants nothing and"
               + " denies each name that could match. Write the names out");
     }
     if (policy.getPolicyItems().isEmpty()

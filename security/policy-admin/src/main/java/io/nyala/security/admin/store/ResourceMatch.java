@@ -1,5 +1,6 @@
 package io.nyala.security.admin.store;
 
+import io.nyala.security.ranger.policy.PolicyHardening;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
@@ -33,7 +34,7 @@ public final class ResourceMatch {
       Map<String, Object> resource) {
     RangerDefaultPolicyResourceMatcher matcher = new RangerDefaultPolicyResourceMatcher();
     matcher.setServiceDef(definition);
-    matcher.setPolicyResources(policyResources, policyType);
+    matcher.setPolicyResources(PolicyHardening.widenMacrosToPatterns(policyResources), policyType);
     matcher.init();
     return matcher.getMatchType(new RangerAccessResourceImpl(resource), new HashMap<>());
   }
