@@ -87,6 +87,8 @@ final class OwnerPagesTest {
           'column': {'values': ['*']}}, 'policyItems': [{'users': ['former'], %s}],
          'validitySchedules': [{'startTime': '2019/01/01 00:00:00', 'endTime': '2020/01/01 00:00:00', 'timeZone': 'UTC'}]}"""
             .formatted(SELECT));
+    cluster.rows("admin", "create view hr.unused as select region from sales.regions");
+    cluster.rows("admin", "create view hr.secret_view as select 1 orders");
     cluster.record("hana", "hr", "select card secret_alias from sales.orders");
     cluster.record("hana", "hr", "describe sales.orders");
     cluster.record("vera", "default", "select * from sales.summary");
@@ -208,6 +210,20 @@ final class OwnerPagesTest {
   }
 
   @Test
+  void theViewOfAnotherTenantIsListedBeforeItsFirstUse() throws Exception {
+    cluster.rows("admin", "create view if not exists hr.altered as select 1 id");
+    for (String route : List.of("table/access" + ORDERS, "tenant/access?tenant=sales")) {
+      cluster.rows("admin", "alter view hr.altered as select id from sales.orders");
+      assertThat(
+              lines(
+                  answer("sara", route).get("foreignViews"), "view/table", "owner", "source/table"))
+          .contains("altered|admin|orders", "unused|admin|regions");
+      cluster.rows("admin", "alter view hr.altered as select 1 id");
+      assertThat(answer("sara", route).toString()).doesNotContain("altered", "secret");
+    }
+  }
+
+  @Test
   void theSearchInTheAuditFindsNoConcealedStatementAndRunsNoSql() throws Exception {
     String search = "audit?days=2&tenant=sales&text=";
     assertThat(
@@ -269,6 +285,7 @@ final class OwnerPagesTest {
               "Who has access",
               "role hr_readers",
               MARKUP,
+              "hr.unused",
               "Who used it",
               "hana")
           .doesNotContain("secret", "SHOW PRINCIPALS");
@@ -279,6 +296,7 @@ final class OwnerPagesTest {
               "view sales.summary",
               "MASK_SHOW_LAST_4",
               MARKUP,
+              "hr.unused",
               "Who used it",
               "vera",
               "hana");

@@ -20,7 +20,8 @@ import {count} from './format.js';
  * @property {string[]} notes
  */
 /** @typedef {{database: string, table: string}} TableName */
-/** @typedef {{rules: Rule[], ruleCount: number, views: TableName[], notes: string[]}} Access */
+/** @typedef {{view: TableName, owner: string, source: TableName}} View */
+/** @typedef {{rules: Rule[], ruleCount: number, views: TableName[], foreignViews: View[], notes: string[]}} Access */
 
 const RESTRICTIONS = {
   GRANT_EXCEPTION: ['not granted', 'bad'],
@@ -34,8 +35,11 @@ const WHO = {title: 'Who', class: 'name'};
 /** Keeps the address of a request within the limits of the server. */
 const MAX_AUDITED_VIEWS = 30;
 
+/** @type {(name: TableName) => string} */
+const nameText = name => `${name.database}.${name.table}`;
+
 /** @type {(name: TableName) => HTMLElement} */
-const tableLink = name => link(`${name.database}.${name.table}`, 'table', name.database, name.table);
+const tableLink = name => link(nameText(name), 'table', name.database, name.table);
 
 function memberText(/** @type {Rule} */ {member: {kind, name}}) {
   const text = `${kind.toLowerCase()} ${name}`;
@@ -65,7 +69,7 @@ function effectOf(/** @type {Rule} */ {effect, detail, hasGrantOption}) {
 }
 
 /** @type {(access: Access, shown?: TableName) => unknown[]} */
-function ruleTables({rules, ruleCount, notes}, shown) {
+function ruleTables({rules, ruleCount, foreignViews, notes}, shown) {
   const row = (/** @type {Rule} */ rule) => [
     memberText(rule),
     [objectOf(rule, shown), rule.columns !== '' && rule.columns !== '*' && ` (${rule.columns})`],
@@ -74,6 +78,7 @@ function ruleTables({rules, ruleCount, notes}, shown) {
   ];
   const grants = rules.filter(rule => rule.effect === 'GRANT').map(row);
   const restrictions = rules.filter(rule => rule.effect !== 'GRANT').map(row);
+  const views = foreignViews.map(({view, owner, source}) => [nameText(view), owner, tableLink(source)]);
   const more = `These are the first ${count(rules.length)} of ${count(ruleCount)} rules.`;
   return [
     [...notes, ...(ruleCount > rules.length ? [more] : [])].map(note => element('p', {class: 'notice warn'}, note)),
@@ -84,6 +89,9 @@ function ruleTables({rules, ruleCount, notes}, shown) {
       element('h3', {}, 'Masks, row filters and denials'),
       table([WHO, 'On', 'Restriction', numeric('Policy')], restrictions, 'No restrictions were found.'),
     ),
+    element('h3', {}, 'Views outside the tenant'),
+    table(['View', 'Owner', 'Reads'], views, 'None were found.'),
+    views.length > 0 && quiet('Such a view gives its readers access only while its author may pass the table on.'),
   ];
 }
 
@@ -123,12 +131,8 @@ export function tableAccess(/** @type {TableName} */ name) {
     replaceContent(users, usersSection({objects: objects.join(',')}));
     return [
       ruleTables(access, name),
-      element('h3', {}, 'Views that read it'),
+      element('h3', {}, 'Other views that read it'),
       element('p', {class: 'nodes'}, access.views.length > 0 ? access.views.map(tableLink) : 'None were found.'),
-      quiet(
-        'The search covers the databases of its tenant, or else its own database. ',
-        'A view of another tenant gives access only if its author may pass the table on; “Who used it” names such views.',
-      ),
       userCheck(name),
     ];
   });

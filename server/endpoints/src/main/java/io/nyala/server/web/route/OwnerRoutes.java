@@ -7,6 +7,8 @@ import io.nyala.security.restriction.AccessListing;
 import io.nyala.security.restriction.ListedAccess;
 import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.ddl.inspect.DependentViews;
+import io.nyala.server.ddl.inspect.DependentViews.ViewDependency;
+import io.nyala.server.ddl.inspect.DependentViews.ViewSearch;
 import io.nyala.server.ddl.inspect.ViewTextVisibility;
 import io.nyala.server.provisioning.TenantListing;
 import io.nyala.server.statement.StatementContext;
@@ -28,9 +30,11 @@ import io.nyala.storage.write.FileTotals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
@@ -39,15 +43,17 @@ import java.util.stream.Stream;
 
 /**
  * Tells owners who has access to a table or to a tenant's tables, and what fills a tenant's
- * storage. A list of access needs the same right as SHOW ACCESS. No request reads the tables of
- * other tenants.
+ * storage. A list of access needs the same right as SHOW ACCESS. Of other tenants, it shows only
+ * the views that name the owner's tables.
  */
 public record OwnerRoutes(
     TableRoutes tables,
     AdministeredPolicies policies,
     MonitoringAccess access,
     MetastoreCatalog metastore,
-    StorageContents contents) {
+    StorageContents contents,
+    DependentViews dependentViews) {
+  private static final int MAX_OWN_VIEWS = 100;
   private static final int MAX_RULES = 1_000;
   private static final int LARGEST_TABLES = 12;
 
@@ -59,7 +65,11 @@ public record OwnerRoutes(
    * @param notes what the answer leaves out
    */
   private record AccessAnswer(
-      List<ListedAccess> rules, int ruleCount, List<TableName> views, List<String> notes) {}
+      List<ListedAccess> rules,
+      int ruleCount,
+      List<TableName> views,
+      List<ViewDependency> foreignViews,
+      List<String> notes) {}
 
   /** A table, or a path if the database is empty. */
   private record StoredPart(String database, String name, long bytes, long files) {}
@@ -69,6 +79,15 @@ public record OwnerRoutes(
   public OwnerRoutes {
     // During an outage, waiting visitors would use up the requests of the whole web interface.
     policies = policies.withoutRetries();
+  }
+
+  public OwnerRoutes(
+      TableRoutes tables,
+      AdministeredPolicies policies,
+      MonitoringAccess access,
+      MetastoreCatalog metastore,
+      StorageContents contents) {
+    this(tables, policies, access, metastore, contents, new DependentViews(metastore));
   }
 
   public void addTo(WebRoutes routes) {
@@ -108,24 +127,25 @@ public record OwnerRoutes(
   private AccessAnswer listWithViews(
       WebRequest request, StatementContext context, TableSnapshot table) {
     String database = table.name().database();
-    List<String> databases =
-        Stream.concat(
-                Stream.of(database),
-                access.tenants().ofDatabase(database).stream()
-                    .flatMap(tenant -> tenant.databases().stream()))
-            .distinct()
+    List<String> notes = new ArrayList<>();
+    ViewSearch search = searchViews(notes);
+    List<TableName> own = withOwnViews(search, table.name(), notes);
+    List<TableSnapshot> found =
+        context.visibleOf(own.subList(1, own.size()), each -> tableObject(each)).stream()
+            .flatMap(
+                name -> metastore.tablesInBulk(name.database(), List.of(name.table())).stream())
             .toList();
-    DependentViews found = DependentViews.find(metastore, table.name(), databases);
+    Set<TableName> administered = new HashSet<>(Set.of(table.name()));
     AccessListing listing = listingOf(request, database);
     Map<String, AccessListing> listings = new HashMap<>(Map.of(database, listing));
     List<ListedAccess> rules = new ArrayList<>(listing.ofTable(table));
     Set<Long> policiesOfTable =
         rules.stream().map(ListedAccess::policyId).collect(Collectors.toSet());
     List<TableName> views = new ArrayList<>();
-    List<String> notes = new ArrayList<>();
-    for (TableSnapshot view : context.visibleOf(found.views(), each -> tableObject(each.name()))) {
+    for (TableSnapshot view : found) {
       if (policies.administers(request.identity(), tableObject(view.name()))) {
         views.add(view.name());
+        administered.add(view.name());
         listings
             .computeIfAbsent(view.name().database(), each -> listingOf(request, each))
             .ofTable(view)
@@ -137,11 +157,53 @@ public record OwnerRoutes(
         notes.add(omissionOf(view.name().toString()));
       }
     }
-    if (!found.isComplete()) {
+    List<ViewDependency> foreign =
+        administered.stream()
+            .map(TableName::database)
+            .distinct()
+            .flatMap(each -> search.into(each).stream())
+            .filter(each -> administered.contains(each.source()) && isForeign(each))
+            .toList();
+    return answer(request, rules, views, foreign, notes);
+  }
+
+  private ViewSearch searchViews(List<String> notes) {
+    Optional<ViewSearch> search = dependentViews.current();
+    if (search.isEmpty()) {
       notes.add(
-          "There are too many views to search them all, so further views may read this table.");
+          "The search for views has not finished, so they are missing. Reload the page later.");
+    } else if (search.get().age().toSeconds() >= 10) {
+      notes.add(
+          "The views were searched %,d seconds ago. Reload the page later to see newer ones."
+              .formatted(search.get().age().toSeconds()));
     }
-    return answer(request, rules, views, notes);
+    return search.orElse(new ViewSearch(Map.of(), 0));
+  }
+
+  /** Returns a table, and then the views of its tenant that read it, also through each other. */
+  private List<TableName> withOwnViews(ViewSearch search, TableName table, List<String> notes) {
+    List<TableName> found = new ArrayList<>(List.of(table));
+    for (int i = 0; i < found.size(); i++) {
+      for (ViewDependency each : search.into(found.get(i).database())) {
+        if (each.source().equals(found.get(i))
+            && !isForeign(each)
+            && !found.contains(each.view())) {
+          if (found.size() > MAX_OWN_VIEWS) {
+            notes.add(
+                "There are too many views to list them all, so further views may read this table.");
+            return found;
+          }
+          found.add(each.view());
+        }
+      }
+    }
+    return found;
+  }
+
+  private boolean isForeign(ViewDependency each) {
+    Map<String, String> tenants = access.tenants().namesByDatabase();
+    return !Objects.equals(
+        tenants.get(each.view().database()), tenants.get(each.source().database()));
   }
 
   private static String omissionOf(String object) {
@@ -176,15 +238,20 @@ public record OwnerRoutes(
         context -> {
           List<ListedAccess> rules = new ArrayList<>();
           List<String> notes = new ArrayList<>();
+          ViewSearch search = searchViews(notes);
+          List<ViewDependency> foreign = new ArrayList<>();
           for (String database : tenant.databases()) {
             if (admits(context, new DatabaseObject(database))) {
-              rules.addAll(
-                  listingOf(request, database).ofDatabase(visibleTablesOf(context, database)));
+              Set<String> visible = visibleTablesOf(context, database);
+              rules.addAll(listingOf(request, database).ofDatabase(visible));
+              search.into(database).stream()
+                  .filter(each -> isForeign(each) && visible.contains(each.source().table()))
+                  .forEach(foreign::add);
             } else {
               notes.add(omissionOf(database));
             }
           }
-          return answer(request, rules, List.of(), notes);
+          return answer(request, rules, List.of(), foreign, notes);
         });
   }
 
@@ -198,7 +265,11 @@ public record OwnerRoutes(
 
   /** Keeps the first rules whose member or object contains the parameter {@code text}. */
   private static AccessAnswer answer(
-      WebRequest request, List<ListedAccess> rules, List<TableName> views, List<String> notes) {
+      WebRequest request,
+      List<ListedAccess> rules,
+      List<TableName> views,
+      List<ViewDependency> foreign,
+      List<String> notes) {
     String text = request.queryParameter("text").orElse("").strip().toLowerCase(Locale.ROOT);
     List<ListedAccess> matching =
         rules.stream()
@@ -208,8 +279,24 @@ public record OwnerRoutes(
                         .toLowerCase(Locale.ROOT)
                         .contains(text))
             .toList();
+    List<ViewDependency> matchingViews =
+        foreign.stream()
+            .filter(
+                each ->
+                    (each.owner() + " " + each.view() + " " + each.source())
+                        .toLowerCase(Locale.ROOT)
+                        .contains(text))
+            .sorted(Comparator.comparing(each -> each.view() + " " + each.source()))
+            .toList();
+    if (matchingViews.size() > MAX_RULES) {
+      notes.add("Only the first views outside the tenant are listed. Search on the tenant's page.");
+    }
     return new AccessAnswer(
-        matching.stream().limit(MAX_RULES).toList(), matching.size(), views, notes);
+        matching.stream().limit(MAX_RULES).toList(),
+        matching.size(),
+        views,
+        matchingViews.stream().limit(MAX_RULES).toList(),
+        notes);
   }
 
   private ContentsAnswer contentsOfTenant(WebRequest request) {
