@@ -104,6 +104,8 @@ final class PolicyEngine {
   /** The authors of the policies that have rules by delegated administrators. */
   private final Map<Long, String> delegatedAuthorsByPolicyId = new HashMap<>();
 
+  private final Set<Long> unconfirmedPolicyIds = new HashSet<>();
+
   /** Has only the platform's row filters and masks. Null if there are no delegated rules. */
   private final @Nullable RangerBasePlugin platformRangerEngine;
 
@@ -130,6 +132,9 @@ final class PolicyEngine {
     this.expectedColumns = new ExpectedColumns(policySet);
     this.lastEditorsByPolicyId = policySet.lastEditorsByPolicyId();
     for (RangerPolicy policy : policySet.resourcePolicies()) {
+      if (DelegatedAuthors.hasUnconfirmedRules(policy)) {
+        unconfirmedPolicyIds.add(policy.getId());
+      }
       DelegatedAuthors.authorOfDelegatedRules(policy)
           .ifPresent(author -> delegatedAuthorsByPolicyId.put(policy.getId(), author));
     }
@@ -389,6 +394,11 @@ final class PolicyEngine {
   /** Returns the name of the user who last edited a policy; empty if the editor is not known. */
   Optional<String> lastEditorOf(long policyId) {
     return Optional.ofNullable(lastEditorsByPolicyId.get(policyId));
+  }
+
+  /** See {@link DelegatedAuthors#hasUnconfirmedRules}. */
+  boolean hasUnconfirmedRules(long policyId) {
+    return unconfirmedPolicyIds.contains(policyId);
   }
 
   /** Returns the author of a policy's rules by a delegated administrator, if it has any. */

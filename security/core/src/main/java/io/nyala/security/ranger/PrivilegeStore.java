@@ -5,6 +5,7 @@ import io.nyala.security.audit.AuditLog;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.audit.RightsChangeAudit;
 import io.nyala.security.ranger.client.PolicyAdminClient;
+import io.nyala.security.ranger.client.PolicyWriteJournal;
 import io.nyala.security.ranger.client.PublicApiClient;
 import io.nyala.security.ranger.client.RangerRefusals;
 import io.nyala.security.ranger.policy.TagMatch;
@@ -26,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -48,6 +50,7 @@ public final class PrivilegeStore {
   private static final Set<String> RESERVED_ROLES = Set.of("all", "default", "none");
 
   private final List<Object> objectLocks = Stream.generate(Object::new).limit(256).toList();
+  private volatile PolicyWriteJournal journal = PolicyWriteJournal.inMemory();
   private final RightsChangeAudit audit;
 
   private final PolicyAdminClient adminClient;
@@ -90,17 +93,22 @@ public final class PrivilegeStore {
   /** Returns a client that reads and writes whole policies and roles with the rights of a user. */
   public PublicApiClient actingAs(UserIdentity user) {
     return isRangerAdmin()
-        ? new PublicApiClient(
-            adminClient,
-            user,
-            serviceName,
-            refreshPolicies,
-            new RangerAdminRules(this, audit, user))
-        : plainClient(user);
+        ? rangerClient(user, new RangerAdminRules(this, audit, user))
+        : new PublicApiClient(adminClient, user, serviceName, refreshPolicies);
+  }
+
+  /** Sets the journal that the coordinators share. Call it before the first change. */
+  public void useJournal(PolicyWriteJournal shared) {
+    journal = shared;
   }
 
   private PublicApiClient plainClient(UserIdentity user) {
-    return new PublicApiClient(adminClient, user, serviceName, refreshPolicies);
+    return rangerClient(user, new PublicApiClient.WriteInterceptor() {});
+  }
+
+  private PublicApiClient rangerClient(UserIdentity user, PublicApiClient.WriteInterceptor rules) {
+    return new PublicApiClient(
+        adminClient, user, serviceName, refreshPolicies, rules, Optional.of(journal));
   }
 
   private boolean isRangerAdmin() {
@@ -266,6 +274,32 @@ public final class PrivilegeStore {
         return false;
       }
       throw e;
+    }
+  }
+
+  /**
+   * Like {@link #isAdministrator}, for a Ranger Admin without a trusted proxy. Only administrators
+   * may revoke an access type that does not exist. No policy has the resource, so nothing changes.
+   */
+  boolean mayRevokeAnything(UserIdentity user) {
+    GrantRevokeRequest trial = new GrantRevokeRequest();
+    trial.setGrantor(user.user());
+    trial.setGrantorGroups(user.groups());
+    trial.setUsers(Set.of(user.user()));
+    trial.setResource(Map.of("hiveservice", "nyala-trial-" + UUID.randomUUID()));
+    trial.setAccessTypes(Set.of("nyala-trial"));
+    try {
+      adminClient.change(
+          "POST",
+          "/service/plugins/secure/services/revoke/" + PolicyAdminClient.urlEncode(serviceName),
+          trial,
+          /* isLast= */ false);
+      return true;
+    } catch (NyalaException e) {
+      if (e.code() != ErrorCode.ACCESS_DENIED) {
+        throw e;
+      }
+      return false;
     }
   }
 

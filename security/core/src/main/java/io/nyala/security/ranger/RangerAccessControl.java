@@ -270,8 +270,20 @@ public final class RangerAccessControl implements AccessControl {
 
   private static RangerAccessResult evaluatePlatformRule(
       PolicyEngine engine, UserIdentity identity, SecurableObject object, TableRead tableRead) {
-    return evaluate(
-        identity, object, () -> engine.evaluatePlatformRule(identity, object, tableRead.byOwner()));
+    RangerAccessResult result =
+        evaluate(
+            identity,
+            object,
+            () -> engine.evaluatePlatformRule(identity, object, tableRead.byOwner()));
+    if (engine.hasUnconfirmedRules(result.getPolicyId())) {
+      throw HiveErrors.accessDenied(
+          identity.user(),
+          HiveErrors.missingPrivilegeText("SELECT", tableRead.table().path())
+              + ": policy "
+              + result.getPolicyId()
+              + " has delegated rules, and was edited in Ranger. Ask an administrator of policies to undo that edit, and to make the change with SQL");
+    }
+    return result;
   }
 
   /** Either filter alone would show rows that the other filter hides. */

@@ -9,6 +9,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.InDatabase;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,8 @@ import org.apache.ranger.plugin.util.GrantRevokeRequest;
  *   <li>splits names at commas, and refuses users whom usersync has not delivered.
  * </ul>
  *
- * <p>Where any of this matters, the policy is read, edited and written as the user instead.
+ * <p>Where any of this matters, the policy is read, edited and written as the user instead. Without
+ * a trusted proxy, the request is still sent if it gives nobody more than the statement says.
  */
 record RangerAdminGrant(
     RangerAdminRules rules,
@@ -55,8 +57,10 @@ record RangerAdminGrant(
         engine.policySet().resourcePolicies().stream()
             .filter(policy -> isOnSameObject(policy, template))
             .toList();
+    boolean hasSingleNames =
+        request.getResource().values().stream().noneMatch(name -> name.contains(","));
     boolean suitsPluginRequest =
-        request.getResource().values().stream().noneMatch(name -> name.contains(","))
+        hasSingleNames
             && candidates.stream()
                 .allMatch(
                     policy ->
@@ -64,7 +68,16 @@ record RangerAdminGrant(
                             && isEditedCorrectlyByRanger(policy));
     try {
       if (!suitsPluginRequest || !trySend(sendAsPlugin, candidates)) {
-        edit(template);
+        try {
+          edit(template);
+        } catch (NyalaException e) {
+          if (e.code() != ErrorCode.NOT_SUPPORTED
+              || !hasSingleNames
+              || !candidates.stream().allMatch(policy -> isEditedSafelyByRanger(engine, policy))) {
+            throw e;
+          }
+          sendAsPlugin.accept(pluginRequest(candidates));
+        }
       }
     } catch (NyalaException e) {
       if (e.code() != ErrorCode.ACCESS_DENIED) {
@@ -77,19 +90,79 @@ record RangerAdminGrant(
     }
   }
 
+  private Stream<RangerPolicyItem> ofGrantees(Stream<RangerPolicyItem> items) {
+    return items.filter(item -> GrantItems.namesGrantee(item, request));
+  }
+
+  private GrantRevokeRequest pluginRequest(List<RangerPolicy> candidates) {
+    GrantRevokeRequest sent = PolicyJson.copy(request, GrantRevokeRequest.class);
+    List<RangerPolicyItem> held =
+        ofGrantees(candidates.stream().flatMap(policy -> policy.getPolicyItems().stream()))
+            .toList();
+    if (isRevoke && request.getAccessTypes().contains("all")) {
+      held.forEach(
+          item -> sent.getAccessTypes().addAll(GrantItems.accessTypesOf(item.getAccesses())));
+    }
+    return sent;
+  }
+
+  /** Returns whether Ranger's edit lifts no restriction, and spreads no grant option. */
+  private boolean isEditedSafelyByRanger(PolicyEngine engine, RangerPolicy policy) {
+    Set<String> types = request.getAccessTypes();
+    List<RangerPolicyItem> held = ofGrantees(policy.getPolicyItems().stream()).toList();
+    if (isRevoke) {
+      // Ranger drops the conditions of the grantee's items. The engine omits some such items.
+      return !engine.partlyEvaluablePolicyIds().contains(policy.getId())
+          && ofGrantees(PolicyJson.allItemsOf(policy))
+              .allMatch(item -> item.getConditions().isEmpty())
+          && (types.contains("all")
+              || held.stream().noneMatch(item -> typesOf(item).contains("all")));
+    }
+    if (PolicyJson.allResourcesOf(policy).size() > 1
+        || Objects.requireNonNullElse(policy.getPolicyPriority(), 0)
+            != RangerPolicy.POLICY_PRIORITY_NORMAL
+        || policy.getResources().values().stream()
+            .anyMatch(names -> Boolean.TRUE.equals(names.getIsExcludes()))) {
+      return false;
+    }
+    List<RangerPolicyItem> denials =
+        Stream.concat(policy.getDenyPolicyItems().stream(), policy.getAllowExceptions().stream())
+            .toList();
+    boolean liftsDenial =
+        ofGrantees(denials.stream()).findAny().isPresent()
+            && denials.stream()
+                .map(RangerAdminGrant::typesOf)
+                .anyMatch(
+                    denied ->
+                        denied.contains("all")
+                            || types.contains("all")
+                            || !Collections.disjoint(denied, types));
+    return !liftsDenial
+        && (request.getDelegateAdmin()
+            ? held.stream()
+                .allMatch(item -> item.getDelegateAdmin() || covers(types, typesOf(item)))
+            : held.stream()
+                .filter(RangerPolicyItem::getDelegateAdmin)
+                .allMatch(
+                    option ->
+                        covers(typesOf(option), types)
+                            && held.stream()
+                                .allMatch(item -> covers(typesOf(option), typesOf(item)))));
+  }
+
+  private static Set<String> typesOf(RangerPolicyItem item) {
+    return GrantItems.accessTypesOf(item.getAccesses());
+  }
+
+  private static boolean covers(Set<String> types, Set<String> others) {
+    return types.contains("all") || types.containsAll(others);
+  }
+
   /** Returns false if Ranger has refused, but may accept the edited policy. */
   private boolean trySend(
       Consumer<GrantRevokeRequest> sendAsPlugin, List<RangerPolicy> candidates) {
-    GrantRevokeRequest sent = PolicyJson.copy(request, GrantRevokeRequest.class);
-    if (isRevoke && request.getAccessTypes().contains("all")) {
-      candidates.stream()
-          .flatMap(policy -> policy.getPolicyItems().stream())
-          .filter(item -> GrantItems.namesGrantee(item, request))
-          .forEach(
-              item -> sent.getAccessTypes().addAll(GrantItems.accessTypesOf(item.getAccesses())));
-    }
     try {
-      sendAsPlugin.accept(sent);
+      sendAsPlugin.accept(pluginRequest(candidates));
       return true;
     } catch (NyalaException e) {
       boolean isZoneAdministrator =
@@ -136,9 +209,8 @@ record RangerAdminGrant(
             .filter(each -> isOnSameObject(each, template) && isPlain(each))
             .findFirst()
             .orElse(template);
-    if (isRevoke
-        && policy.getPolicyItems().stream()
-            .noneMatch(item -> GrantItems.namesGrantee(item, request))) {
+    // Even a REVOKE without effect is stored, so that no recovery restores an overwritten grant.
+    if (isRevoke && policy.getId() == null) {
       return;
     }
     GrantItems.apply(policy, request, isRevoke);

@@ -55,13 +55,13 @@ record RangerAdminRules(PrivilegeStore store, RightsChangeAudit audit, UserIdent
     try {
       return store.isAdministrator(user) || store.inspection().administersZoneOf(user, object);
     } catch (NyalaException e) {
-      // Without a trusted proxy, the administrators are unknown. But of the users without any grant
-      // option, Ranger accepts only administrators.
-      if (e.code() != ErrorCode.NOT_SUPPORTED
-          || delegation.mayGrantAnything(user.user(), user.groups())) {
+      if (e.code() != ErrorCode.NOT_SUPPORTED) {
         throw e;
       }
-      return true;
+      // There is no trusted proxy. Of the users without any grant option, Ranger itself accepts
+      // only administrators.
+      return !delegation.mayGrantAnything(user.user(), user.groups())
+          || store.mayRevokeAnything(user);
     }
   }
 
@@ -152,9 +152,6 @@ record RangerAdminRules(PrivilegeStore store, RightsChangeAudit audit, UserIdent
             var unused = readUnchanged(kind, policy);
           }
           send.run();
-          if (kind == WriteKind.DELETE && policy.getVersion() != null) {
-            store.actingAs(user).restoreIfOutdated(policy);
-          }
         });
   }
 
@@ -213,15 +210,17 @@ record RangerAdminRules(PrivilegeStore store, RightsChangeAudit audit, UserIdent
       }
     }
     requireRoles(engine, PolicyJson.allItemsOf(policy).flatMap(item -> item.getRoles().stream()));
-    if (old.isPresent()
-        && (kind == WriteKind.UPDATE_KEEPING_EDITOR
-            || DelegatedAuthors.onlyRemovesMembers(old.get(), policy))) {
+    boolean keepsAuthor =
+        old.isPresent()
+            && (kind == WriteKind.UPDATE_KEEPING_EDITOR
+                || DelegatedAuthors.onlyRemovesMembers(old.get(), policy));
+    if (keepsAuthor) {
       DelegatedAuthors.keepAuthor(old.get(), policy);
     } else {
       DelegatedAuthors.setAuthor(policy, Optional.of(user.user()).filter(name -> isDelegated));
       old.ifPresent(stored -> DelegatedAuthors.inheritRules(stored, policy));
     }
-    DelegatedAuthors.moveToDescription(policy);
+    DelegatedAuthors.moveToDescription(policy, old, keepsAuthor);
   }
 
   /** An expression can read every column of its table. */

@@ -3,12 +3,15 @@ package io.nyala.server.ddl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.engine.cluster.VersionedRecords;
 import io.nyala.security.ranger.Grantee;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.restriction.RestrictionEditor;
 import io.nyala.security.restriction.RestrictionRule;
 import io.nyala.security.restriction.RestrictionTarget;
+import io.nyala.server.provisioning.SharedPolicyWrites;
 import io.nyala.server.rangermock.MockRangerAdmin;
+import io.nyala.server.takeover.InMemoryRecords;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.TablePolicy;
 import java.nio.file.Path;
@@ -23,11 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Administration where a Ranger Admin differs: its settings, default policies and refusals. */
 final class RangerAdministrationTest {
+  private final VersionedRecords records = new InMemoryRecords().connect();
+  private Runnable recovery;
   private GrantLab lab;
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
     lab = new GrantLab(directory, true);
+    recovery = SharedPolicyWrites.attach(records, lab.policies.privilegeStore());
     lab.createWithPolicy(
         "t",
         "'*'",
@@ -56,7 +62,11 @@ final class RangerAdministrationTest {
   }
 
   private void editMaskInRanger(String user, Consumer<RangerPolicy> edit) {
-    RangerPolicy policy = lab.api().findPolicies(Map.of("policyType", "1")).get(0);
+    editInRanger(user, "1", edit);
+  }
+
+  private void editInRanger(String user, String type, Consumer<RangerPolicy> edit) {
+    RangerPolicy policy = lab.api().findPolicies(Map.of("policyType", type)).get(0);
     edit.accept(policy);
     assertThat(
             lab.ranger.call(
@@ -177,6 +187,65 @@ final class RangerAdministrationTest {
     maskSimultaneously("ben");
     maskSimultaneously("cid");
     assertThatThrownBy(() -> mask("root", "dan")).hasMessageContaining("have overwritten");
+    recover();
+    assertThat(List.of("ann", "ben", "cid")).allMatch(user -> cardPolicyOf(user).hasOwnRules());
+  }
+
+  private void recover() {
+    recovery.run();
+    recovery.run();
+    assertThat(records.list("writes")).isEmpty();
+    lab.awaitPolicies();
+  }
+
+  private void failAfterTheWrite(Runnable write) {
+    lab.ranger.failHistory(true);
+    assertThatThrownBy(write::run).hasMessageContaining("have overwritten");
+    recovery.run();
+    recovery.run();
+    lab.ranger.failHistory(false);
+  }
+
+  @Test
+  void anOverwrittenRevokeIsRecoveredBesideLaterChanges() {
+    lab.run("root", "grant all on sales.t to user ann");
+    lab.ranger.editBeforeNextWrite(policy -> policy.withArray("/policyItems/0/users").remove(0));
+    failAfterTheWrite(() -> lab.run("root", "revoke select on sales.t from user ann"));
+    lab.run("root", "grant select on sales.t to user ben");
+    assertThat(lab.mayReadTable("root", "t")).isTrue();
+    recover();
+    assertThat(List.of("root", "ann", "ben"))
+        .filteredOn(user -> lab.mayReadTable(user, "t"))
+        .containsExactly("ben");
+  }
+
+  @Test
+  void theRecoveryRestoresNoGrantThatWasRevokedMeanwhile() {
+    for (String user : List.of("ben", "cid")) {
+      lab.run("root", "grant all on sales.t to user ann");
+      lab.ranger.editBeforeNextWrite(policy -> policy.withArray("/policyItems/0/users").add(user));
+      failAfterTheWrite(() -> lab.run("root", "revoke select on sales.t from user ann"));
+      if (user.equals("cid")) {
+        lab.run("root", "revoke select on sales.t from user cid");
+      }
+      recover();
+      assertThat(lab.mayReadTable(user, "t")).isEqualTo(user.equals("ben"));
+    }
+  }
+
+  @Test
+  void aDeletedMaskIsRecovered() {
+    mask("root", "ann");
+    for (String user : List.of("ben", "cid")) {
+      maskSimultaneously(user);
+      failAfterTheWrite(() -> assertThat(editor("root").remove(List.of(), false)).isEmpty());
+      if (user.equals("cid")) {
+        mask("root", "dan");
+      }
+      recover();
+      assertThat(cardPolicyOf(user).hasOwnRules()).isTrue();
+    }
+    assertThat(cardPolicyOf("dan").hasOwnRules()).isTrue();
   }
 
   @Test
@@ -221,8 +290,88 @@ final class RangerAdministrationTest {
   void aMaskOfAnEarlierReleaseStaysWithItsEditor() {
     lab.run("root", "grant all on database sales to user ann, user cid with grant option");
     mask("ann", "ben");
-    editMaskInRanger("ann", policy -> policy.setDescription("created by SQL"));
+    editMaskInRanger(
+        "ann",
+        policy -> {
+          policy.setDescription("created by SQL");
+          policy.setGuid("earlier");
+        });
     assertThatThrownBy(() -> mask("cid", "dan")).hasMessageContaining("may not change");
     mask("ann", "dan");
+  }
+
+  @Test
+  void harmlessGrantsNeedNoTrustedProxy() {
+    lab.createWithPolicy(
+        "u",
+        "'*'",
+        "'policyItems': [{'users': ['root'], 'accesses': [{'type': 'select'}], 'delegateAdmin': true}], 'denyPolicyItems': [{'users': ['ben'], 'accesses': [{'type': 'update'}]}]");
+    lab.run("root", "grant all on database sales to user cid with grant option");
+    mask("root", "cid");
+    lab.ranger.omit(MockRangerAdmin.TRUSTED_PROXY);
+    lab.run("root", "grant select, insert on sales.t to user ann with grant option");
+    lab.run("root", "grant select on sales.t to user ann");
+    lab.assertFails("root", "grant drop on sales.t to user ann", MockRangerAdmin.TRUSTED_PROXY);
+    lab.run("root", "revoke select on sales.t from user ann");
+    assertThat(lab.mayReadTable("ann", "t")).isFalse();
+    lab.run("root", "grant select on sales.u to user ben");
+    assertThat(lab.mayReadTable("ben", "u")).isTrue();
+    lab.assertFails("root", "grant insert on sales.u to user ben", MockRangerAdmin.TRUSTED_PROXY);
+    lab.run("root", "revoke select on sales.u from user ben");
+    assertThat(lab.mayReadTable("ben", "u")).isFalse();
+    lab.assertFails("cid", "grant select on sales.t to user dan", "necessary permission");
+    lab.assertFails("owner", "grant select on sales.t to user dan", "WITH GRANT OPTION");
+  }
+
+  @Test
+  void anEditInRangerGivesNoRuleToThePlatform() {
+    lab.run("root", "grant all on database sales to user ann with grant option");
+    mask("ann", "ben");
+    mask("ann", "leaver");
+    mask("root", "abe");
+    editMaskInRanger(
+        "root",
+        policy ->
+            policy.getDataMaskPolicyItems().removeIf(item -> item.getUsers().contains("leaver")));
+    assertThat(cardPolicyOf("leaver").hasOwnRules()).isFalse();
+    assertThat(cardPolicyOf("ben").delegatedParts()).containsExactly("card");
+    assertThat(cardPolicyOf("abe").delegatedParts()).isEmpty();
+
+    editMaskInRanger("ann", policy -> policy.getDataMaskPolicyItems().get(0).getUsers().add("cid"));
+    mask("root", "dan");
+    assertThat(cardPolicyOf("ben").delegatedParts()).containsExactly("card");
+    assertThatThrownBy(() -> cardPolicyOf("cid")).hasMessageContaining("edited in Ranger");
+    assertThat(editor("root").remove(List.of(new Grantee(Grantee.Kind.USER, "cid")), false))
+        .isEmpty();
+    mask("root", "cid");
+    assertThat(cardPolicyOf("cid").delegatedParts()).isEmpty();
+
+    editMaskInRanger("root", policy -> policy.setDescription("tidied"));
+    assertThatThrownBy(() -> cardPolicyOf("ben")).hasMessageContaining("edited in Ranger");
+    editMaskInRanger(
+        "ann",
+        policy ->
+            policy.getDataMaskPolicyItems().get(0).getDataMaskInfo().setDataMaskType("MASK_NONE"));
+    assertThatThrownBy(() -> cardPolicyOf("ben")).hasMessageContaining("edited in Ranger");
+  }
+
+  @Test
+  void anExemptionThatWasWrittenInRangerIsRefused() {
+    lab.run("root", "grant all on database sales to user ann with grant option");
+    RestrictionEditor rows =
+        new RestrictionEditor(
+            lab.policies.privilegeStore(),
+            lab.session("ann").identity(),
+            new RestrictionTarget("sales", "t", ""));
+    assertThat(
+            rows.put(
+                Map.of(new Grantee(Grantee.Kind.USER, "ben"), RestrictionRule.custom("false")),
+                true))
+        .isEmpty();
+    editInRanger(
+        "ann",
+        "2",
+        policy -> policy.getRowFilterPolicyItems().get(0).getRowFilterInfo().setFilterExpr(null));
+    assertThatThrownBy(() -> cardPolicyOf("ben")).hasMessageContaining("edited in Ranger");
   }
 }

@@ -65,6 +65,7 @@ public final class MockRangerAdmin implements AutoCloseable {
   private ObjectNode tags = JSON.createObjectNode().put("tagVersion", 1);
   private ObjectNode userStore = JSON.createObjectNode().put("userStoreVersion", 1);
   private final Queue<Consumer<ObjectNode>> simultaneousEdits = new ArrayDeque<>();
+  private boolean failsHistory;
   private boolean isDeleted;
   private boolean isDisabled;
   private boolean letsOwnersGrant;
@@ -120,6 +121,11 @@ public final class MockRangerAdmin implements AutoCloseable {
   /** Lets somebody else edit a policy just before the next request replaces or deletes it. */
   public synchronized void editBeforeNextWrite(Consumer<ObjectNode> edit) {
     simultaneousEdits.add(edit);
+  }
+
+  /** Makes the requests for earlier versions of policies fail, or work again. */
+  public synchronized void failHistory(boolean fails) {
+    failsHistory = fails;
   }
 
   /** Sets the download of tags. A key in {@code tags} may differ from the tag's id. */
@@ -237,6 +243,7 @@ public final class MockRangerAdmin implements AutoCloseable {
       return policies.answer(request, path.substring((API + "/policy").length()));
     }
     if (path.startsWith("/service/plugins/policy/")) {
+      check(!failsHistory, 400, "The database does not answer");
       return policies.readVersion(request, path.substring("/service/plugins/policy/".length()));
     }
     if (path.matches("/service/plugins/secure/services/(grant|revoke)/" + state.service)) {

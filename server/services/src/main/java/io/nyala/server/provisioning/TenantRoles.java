@@ -135,19 +135,19 @@ record TenantRoles(String tenant, PublicApiClient client, List<RangerRole> all) 
                             .map(member -> "remove " + member),
                         after.stream().filter(not(before::contains)).map(member -> "add " + member))
                     .collect(Collectors.joining(", ")),
-            () -> update(existing.get(), wanted));
+            () -> client.updateRole(withoutFormerGrantors(existing.get(), wanted)));
       }
     }
   }
 
-  /** Replaces a role, and forgets who granted it to the members that leave. */
-  private void update(RangerRole old, RangerRole changed) {
+  /** Forgets who granted a role to the members that leave. */
+  private static RangerRole withoutFormerGrantors(RangerRole old, RangerRole changed) {
     Set<String> obsolete = new HashSet<>(RoleMembership.grantorOptionsOf(old));
     obsolete.removeAll(RoleMembership.grantorOptionsOf(changed));
     Map<String, Object> options = new HashMap<>(changed.getOptions());
     options.keySet().removeAll(obsolete);
     changed.setOptions(options);
-    client.updateRole(changed);
+    return changed;
   }
 
   private static List<RoleMember> toMembers(List<String> names) {
@@ -179,7 +179,7 @@ record TenantRoles(String tenant, PublicApiClient client, List<RangerRole> all) 
         changed.setRoles(kept);
         plan.add(
             "revoke role " + role.getName() + " from the tenant's roles",
-            () -> update(role, changed));
+            () -> client.removeMemberRoles(withoutFormerGrantors(role, changed), names));
       }
     }
     List<RangerRole> remaining =

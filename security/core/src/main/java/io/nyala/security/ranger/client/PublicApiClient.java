@@ -11,11 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerRole;
 import org.apache.ranger.plugin.model.RangerSecurityZone;
+import org.apache.ranger.plugin.util.GrantRevokeRoleRequest;
 
 /**
  * Reads and writes policies and roles through Ranger's public REST API v2, on behalf of one user.
@@ -55,6 +57,7 @@ public final class PublicApiClient {
 
   private final WriteInterceptor interceptor;
   private final PolicyAdminClient client;
+  private final Optional<PolicyWriteJournal> journal;
   private final String user;
   private final String service;
   private final BooleanSupplier refreshPolicies;
@@ -68,15 +71,18 @@ public final class PublicApiClient {
       UserIdentity user,
       String service,
       BooleanSupplier refreshPolicies) {
-    this(client, user, service, refreshPolicies, new WriteInterceptor() {});
+    this(client, user, service, refreshPolicies, new WriteInterceptor() {}, Optional.empty());
   }
 
+  /** Creates a client. The journal is present for a Ranger Admin. */
   public PublicApiClient(
       PolicyAdminClient client,
       UserIdentity user,
       String service,
       BooleanSupplier refreshPolicies,
-      WriteInterceptor interceptor) {
+      WriteInterceptor interceptor,
+      Optional<PolicyWriteJournal> journal) {
+    this.journal = journal;
     this.interceptor = interceptor;
     this.client = client.onBehalfOf(user);
     this.user = user.user();
@@ -114,79 +120,41 @@ public final class PublicApiClient {
         WriteKind.UPDATE_KEEPING_EDITOR, policy, () -> replace(policy, "?keepAuthor=true"));
   }
 
-  /**
-   * A Ranger Admin accepts an outdated version. If its answer shows that, the overwritten version
-   * is put back, and the caller gets a conflict.
-   */
+  private Optional<JournaledPolicyWrites> journaled() {
+    return journal.map(each -> new JournaledPolicyWrites(this, each, user));
+  }
+
   private void replace(RangerPolicy policy, String query) {
-    long stored = put(policy, query);
-    if (policy.getVersion() != null && stored > policy.getVersion() + 1) {
-      try {
-        if (readVersion(policy.getId(), stored - 1)
-            .filter(lost -> put(lost, "") == stored + 1)
-            .isEmpty()) {
-          throw RangerRefusals.conflictError();
-        }
-      } catch (NyalaException e) {
-        throw overwrittenError(policy, e);
-      }
-      throw RangerRefusals.conflictError();
+    if (journal.isPresent() && policy.getVersion() != null) {
+      journaled().orElseThrow().update(policy, query);
+    } else {
+      long unused = put(policy, query);
     }
   }
 
+  /** Restores what an unfinished write of this user to a Ranger Admin has overwritten. */
+  public void recover(PolicyWriteJournal.PendingWrite write) {
+    journaled().ifPresent(writes -> writes.recover(write));
+  }
+
   /** Returns the new version. */
-  private long put(RangerPolicy policy, String query) {
+  long put(RangerPolicy policy, String query) {
     return verifiedClient()
         .change("PUT", API + "/policy/" + policy.getId() + query, policy)
         .path("version")
         .asLong();
   }
 
-  /**
-   * Creates a policy again, and throws a conflict, if a Ranger Admin has deleted a later version
-   * than the given one. Ranger's history has the deleted content as one more version.
-   */
-  public void restoreIfOutdated(RangerPolicy deleted) {
-    try {
-      Optional<RangerPolicy> lost =
-          Stream.iterate(deleted.getVersion() + 2, version -> version + 1)
-              .map(version -> readVersion(deleted.getId(), version))
-              .takeWhile(Optional::isPresent)
-              .map(Optional::orElseThrow)
-              .reduce((earlier, later) -> later);
-      if (lost.isEmpty()) {
-        return;
-      }
-      lost.get().setId(null);
-      lost.get().setGuid(null);
-      lost.get().setVersion(null);
-      verifiedClient().change("POST", API + "/policy", lost.get());
-    } catch (NyalaException e) {
-      throw overwrittenError(deleted, e);
-    }
-    throw RangerRefusals.conflictError();
+  void createAgain(RangerPolicy deleted) {
+    deleted.setId(null);
+    deleted.setVersion(null);
+    verifiedClient().change("POST", API + "/policy", deleted);
   }
 
-  private Optional<RangerPolicy> readVersion(long id, long version) {
-    try {
-      JsonNode found =
-          verifiedClient()
-              .call("GET", "/service/plugins/policy/" + id + "/version/" + version, null);
-      return Optional.of(PolicyJson.mapper().convertValue(found, RangerPolicy.class));
-    } catch (NyalaException e) {
-      if (!RangerRefusals.says(e, "No Policy found for given version")) {
-        throw e;
-      }
-      return Optional.empty();
-    }
-  }
-
-  private static NyalaException overwrittenError(RangerPolicy policy, NyalaException cause) {
-    return new NyalaException(
-        ErrorCode.OUTCOME_UNKNOWN,
-        "The change may have overwritten a simultaneous change of policy %d. Look at the versions after %d of that policy in Ranger, and repeat their changes"
-            .formatted(policy.getId(), policy.getVersion()),
-        cause);
+  RangerPolicy readVersion(long id, long version) {
+    String path = "/service/plugins/policy/" + id + "/version/" + version;
+    return PolicyJson.mapper()
+        .convertValue(verifiedClient().call("GET", path, null), RangerPolicy.class);
   }
 
   public RangerPolicy readPolicy(long id) {
@@ -226,11 +194,20 @@ public final class PublicApiClient {
   /** Deletes a policy that was read before; see {@link PolicyAdminClient#isConflict}. */
   public void deletePolicy(RangerPolicy policy) {
     String condition = policy.getVersion() == null ? "" : "?version=" + policy.getVersion();
+    Supplier<JsonNode> request =
+        () ->
+            verifiedClient().change("DELETE", API + "/policy/" + policy.getId() + condition, null);
     interceptor.writePolicy(
         WriteKind.DELETE,
         policy,
         () ->
-            verifiedClient().change("DELETE", API + "/policy/" + policy.getId() + condition, null));
+            journaled()
+                .filter(writes -> policy.getVersion() != null)
+                .ifPresentOrElse(
+                    writes -> writes.delete(policy, request),
+                    () -> {
+                      var unused = request.get();
+                    }));
   }
 
   /** Throws unless the user is an administrator. Other users get incomplete lists of policies. */
@@ -278,6 +255,26 @@ public final class PublicApiClient {
         role,
         () ->
             verifiedClient().change("PUT", API + "/roles/" + role.getId() + CREATE_MEMBERS, role));
+  }
+
+  /**
+   * Stores a role that has only lost some member roles. A Ranger Admin gets a revocation instead,
+   * because its roles have no versions, and an update could undo a simultaneous REVOKE ROLE.
+   */
+  public void removeMemberRoles(RangerRole changed, Set<String> members) {
+    if (journal.isEmpty()) {
+      updateRole(changed);
+      return;
+    }
+    GrantRevokeRoleRequest request = new GrantRevokeRoleRequest();
+    request.setGrantor(user);
+    request.setTargetRoles(Set.of(changed.getName()));
+    request.setRoles(members);
+    request.setGrantOption(false);
+    interceptor.writeRole(
+        WriteKind.UPDATE,
+        changed,
+        () -> verifiedClient().change("PUT", API + "/roles/revoke/" + urlEncode(service), request));
   }
 
   /** Deletes a role. Fails while a policy or another role names it. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -45,11 +46,20 @@ public final class DelegatedAuthors {
 
   /**
    * The digest of a policy's rules, the author, the editor, the author of the inherited rules, and
-   * one bit for each sorted rule that tells whether it is inherited.
+   * one bit for each sorted rule that tells whether it is inherited. If there is room, a short
+   * digest of each sorted rule follows.
    */
   private static final Pattern MARK =
       Pattern.compile(
-          " ?\\[nyala rules=(\\p{XDigit}{64})(?: author=(?<author>\\S*))?(?: editor=(?<editor>\\S*))?(?: inherited=(?<former>\\S*) (?<bits>\\p{XDigit}+))? ]");
+          " ?\\[nyala rules=(\\p{XDigit}{64})(?: author=(?<author>\\S*))?(?: editor=(?<editor>\\S*))?(?: inherited=(?<former>\\S*) (?<bits>\\p{XDigit}+))?(?: each=(?<each>\\p{XDigit}*))? ]");
+
+  /**
+   * Ends the GUID of a policy that needs its mark. Edits in Ranger keep the GUID, but an import
+   * into the policy admin replaces it, because of the colon.
+   */
+  private static final String GUID_SUFFIX = ":delegated";
+
+  private static final int RULE_DIGEST_LENGTH = 8;
 
   private static final int MAX_DESCRIPTION_LENGTH = 1024;
 
@@ -88,35 +98,60 @@ public final class DelegatedAuthors {
 
   public static Optional<String> authorOf(RangerPolicy policy) {
     return optionOf(policy, OPTION)
-        .or(() -> markOf(policy).flatMap(mark -> userIn(mark, "author")));
+        .or(
+            () ->
+                markOf(policy)
+                    .flatMap(mark -> userIn(mark, "author"))
+                    .filter(author -> !hasUnconfirmedRules(policy)));
   }
 
   /**
    * Replaces the options by a mark in the description, because a Ranger Admin omits options from
-   * its downloads. The mark counts only while the rules stay as they are, so that a rule which an
-   * administrator adds on Ranger's pages is not delegated. Call it after {@link #setAuthor} or
-   * {@link #keepAuthor}.
+   * its downloads. Call it after {@link #setAuthor} or {@link #keepAuthor}. Unconfirmed rules stay
+   * so, unless they become a delegated author's.
+   *
+   * @param keepsAuthor whether the writer does not vouch for added rules
    */
-  public static void moveToDescription(RangerPolicy policy) {
+  public static void moveToDescription(
+      RangerPolicy policy, Optional<RangerPolicy> old, boolean keepsAuthor) {
+    Set<Rule> confirmed = rulesOf(policy);
+    if (old.isPresent() && optionOf(policy, OPTION).isEmpty()) {
+      Set<Rule> unconfirmed = unconfirmedRulesOf(old.get());
+      confirmed.removeAll(unconfirmed);
+      if (keepsAuthor && !unconfirmed.isEmpty()) {
+        confirmed.retainAll(rulesOf(old.get()));
+      }
+    }
+    List<String> keys = sortedKeysOf(confirmed);
+    setGuidSuffix(policy, false);
+    boolean needsMark =
+        authorOfDelegatedRules(policy).isPresent() || !confirmed.equals(rulesOf(policy));
     StringBuilder fields = new StringBuilder();
     optionOf(policy, OPTION).ifPresent(user -> fields.append(" author=" + escape(user)));
     optionOf(policy, EDITOR_OPTION).ifPresent(user -> fields.append(" editor=" + escape(user)));
     Optional<InheritedRules> inherited = inheritedRulesOf(policy);
     if (inherited.isPresent()) {
-      List<String> keys = sortedKeysOf(policy);
       BigInteger bits = BigInteger.ZERO;
       for (Rule rule : inherited.get().rules()) {
-        bits = bits.setBit(Collections.binarySearch(keys, keyOf(rule)));
+        if (confirmed.contains(rule)) {
+          bits = bits.setBit(Collections.binarySearch(keys, keyOf(rule)));
+        }
       }
       fields.append(" inherited=" + escape(inherited.get().author()) + " " + bits.toString(16));
     }
-    if (fields.isEmpty()) {
+    if (fields.isEmpty() && !needsMark) {
       return;
     }
     setAuthor(policy, Optional.empty());
-    policy.setDescription(
-        "%s [nyala rules=%s%s ]"
-            .formatted(Objects.toString(policy.getDescription(), ""), digestOf(policy), fields));
+    setGuidSuffix(policy, needsMark);
+    String start =
+        Objects.toString(policy.getDescription(), "") + " [nyala rules=" + digestOf(keys) + fields;
+    String end =
+        keys.stream()
+            .map(DelegatedAuthors::shortDigestOf)
+            .collect(Collectors.joining("", " each=", " ]"));
+    boolean hasRoom = start.length() + end.length() <= MAX_DESCRIPTION_LENGTH;
+    policy.setDescription(start + (needsMark && hasRoom ? end : " ]"));
     if (policy.getDescription().length() > MAX_DESCRIPTION_LENGTH) {
       throw new NyalaException(
           ErrorCode.DDL_FAILED,
@@ -127,9 +162,65 @@ public final class DelegatedAuthors {
   }
 
   private static Optional<Matcher> markOf(RangerPolicy policy) {
-    return Optional.ofNullable(policy.getDescription())
-        .map(MARK::matcher)
-        .filter(mark -> mark.find() && mark.group(1).equals(digestOf(policy)));
+    return Optional.ofNullable(policy.getDescription()).map(MARK::matcher).filter(Matcher::find);
+  }
+
+  private static boolean hasGuidSuffix(RangerPolicy policy) {
+    return String.valueOf(policy.getGuid()).endsWith(GUID_SUFFIX);
+  }
+
+  private static void setGuidSuffix(RangerPolicy policy, boolean isWanted) {
+    if (isWanted != hasGuidSuffix(policy)) {
+      String guid = Objects.toString(policy.getGuid(), UUID.randomUUID().toString());
+      policy.setGuid(isWanted ? guid + GUID_SUFFIX : guid.replace(GUID_SUFFIX, ""));
+    }
+  }
+
+  /** Keeps delegated rules that were copied to another policy from counting as the platform's. */
+  public static void requireConfirmationIfMarked(RangerPolicy source, RangerPolicy target) {
+    setGuidSuffix(target, hasGuidSuffix(source) || hasGuidSuffix(target));
+  }
+
+  /**
+   * Returns whether a policy with delegated rules got a rule in Ranger, or has lost its mark. Such
+   * a rule is safe neither as the platform's nor as a delegated one.
+   */
+  public static boolean hasUnconfirmedRules(RangerPolicy policy) {
+    return !unconfirmedRulesOf(policy).isEmpty();
+  }
+
+  static Set<Rule> unconfirmedRulesOf(RangerPolicy policy) {
+    Optional<Matcher> mark = markOf(policy);
+    if (!hasGuidSuffix(policy) && mark.flatMap(DelegatedAuthors::authorIn).isEmpty()) {
+      return Set.of();
+    }
+    Set<Rule> rules = rulesOf(policy);
+    mark.ifPresent(found -> rules.removeAll(positionsIn(found, policy).keySet()));
+    return rules;
+  }
+
+  /** Returns the rules that a mark knows, each with its position among the mark's sorted rules. */
+  private static Map<Rule, Integer> positionsIn(Matcher mark, RangerPolicy policy) {
+    List<String> keys = sortedKeysOf(rulesOf(policy));
+    boolean isUnchanged = mark.group(1).equals(digestOf(keys));
+    String digests = Objects.toString(mark.group("each"), "");
+    Map<Rule, Integer> positions = new HashMap<>();
+    for (Rule rule : rulesOf(policy)) {
+      if (isUnchanged) {
+        positions.put(rule, Collections.binarySearch(keys, keyOf(rule)));
+        continue;
+      }
+      String digest = shortDigestOf(keyOf(rule));
+      int offset = digests.indexOf(digest);
+      if (offset % RULE_DIGEST_LENGTH == 0 && offset == digests.lastIndexOf(digest)) {
+        positions.put(rule, offset / RULE_DIGEST_LENGTH);
+      }
+    }
+    return positions;
+  }
+
+  private static Optional<String> authorIn(Matcher mark) {
+    return userIn(mark, "author").or(() -> userIn(mark, "former"));
   }
 
   private static String escape(String user) {
@@ -142,14 +233,15 @@ public final class DelegatedAuthors {
   }
 
   private static Optional<InheritedRules> inheritedRulesIn(Matcher mark, RangerPolicy policy) {
-    return userIn(mark, "former")
+    return authorIn(mark)
         .map(
             author -> {
-              List<String> keys = sortedKeysOf(policy);
-              BigInteger bits = new BigInteger(mark.group("bits"), 16);
-              Set<Rule> rules = rulesOf(policy);
-              rules.removeIf(rule -> !bits.testBit(Collections.binarySearch(keys, keyOf(rule))));
-              return new InheritedRules(author, rules);
+              Map<Rule, Integer> positions = positionsIn(mark, policy);
+              if (mark.group("author") == null) {
+                BigInteger bits = new BigInteger(mark.group("bits"), 16);
+                positions.values().removeIf(position -> !bits.testBit(position));
+              }
+              return new InheritedRules(author, positions.keySet());
             });
   }
 
@@ -158,19 +250,27 @@ public final class DelegatedAuthors {
     return rule.kind() + "\n" + rule.name().strip().toLowerCase(Locale.ROOT) + "\n" + rule.text();
   }
 
-  private static List<String> sortedKeysOf(RangerPolicy policy) {
-    return rulesOf(policy).stream().map(DelegatedAuthors::keyOf).distinct().sorted().toList();
+  private static List<String> sortedKeysOf(Set<Rule> rules) {
+    return rules.stream().map(DelegatedAuthors::keyOf).distinct().sorted().toList();
   }
 
-  private static String digestOf(RangerPolicy policy) {
-    return Sha256.hex(PolicyJson.write(sortedKeysOf(policy)));
+  private static String digestOf(List<String> keys) {
+    return Sha256.hex(PolicyJson.write(keys));
+  }
+
+  private static String shortDigestOf(String key) {
+    return Sha256.hex(key).substring(0, RULE_DIGEST_LENGTH);
   }
 
   /** Returns the user whose rights the subqueries of a policy have. */
   public static Optional<String> editorOf(RangerPolicy policy) {
     return authorOf(policy)
         .or(() -> optionOf(policy, EDITOR_OPTION))
-        .or(() -> markOf(policy).flatMap(mark -> userIn(mark, "editor")))
+        .or(
+            () ->
+                markOf(policy)
+                    .filter(mark -> mark.group(1).equals(digestOf(sortedKeysOf(rulesOf(policy)))))
+                    .flatMap(mark -> userIn(mark, "editor")))
         .or(() -> Optional.ofNullable(policy.getUpdatedBy()));
   }
 
@@ -197,7 +297,11 @@ public final class DelegatedAuthors {
     try {
       return optionOf(policy, INHERITED_OPTION)
           .map(json -> PolicyJson.read(json, InheritedRules.class))
-          .or(() -> markOf(policy).flatMap(mark -> inheritedRulesIn(mark, policy)));
+          .or(() -> markOf(policy).flatMap(mark -> inheritedRulesIn(mark, policy)))
+          .or(
+              () ->
+                  Optional.of(new InheritedRules("", Set.of()))
+                      .filter(none -> hasGuidSuffix(policy)));
     } catch (IllegalStateException unreadable) {
       return Optional.of(new InheritedRules("", rulesOf(policy)));
     }

@@ -3,6 +3,7 @@ package io.nyala.security.ranger.policy;
 import io.nyala.security.ranger.policy.DelegatedAuthors.Rule;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -96,12 +97,13 @@ public final class DelegatedRules {
   }
 
   /**
-   * Gives delegated exemptions the empty row filter that a Ranger Admin omits. Ranger's engine
-   * would skip the rest of their policy without reporting it, and with it the platform's rules
-   * there.
+   * Gives delegated and unconfirmed exemptions the empty row filter that a Ranger Admin omits.
+   * Ranger's engine would skip the rest of their policy without reporting it, and with it the
+   * platform's rules there.
    */
   static void completeExemptions(RangerPolicy policy) {
-    Set<Rule> delegated = DelegatedAuthors.delegatedRulesOf(policy);
+    Set<Rule> delegated = new HashSet<>(DelegatedAuthors.delegatedRulesOf(policy));
+    delegated.addAll(DelegatedAuthors.unconfirmedRulesOf(policy));
     for (RangerRowFilterPolicyItem item : policy.getRowFilterPolicyItems()) {
       if ((item.getRowFilterInfo() == null || item.getRowFilterInfo().getFilterExpr() == null)
           && Map.of("user", item.getUsers(), "group", item.getGroups(), "role", item.getRoles())

@@ -1,0 +1,46 @@
+package io.nyala.security.ranger.client;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Holds the writes to a Ranger Admin that may have overwritten another change. Thread-safe. The
+ * methods block, and throw if the journal cannot be reached.
+ */
+public interface PolicyWriteJournal {
+  /**
+   * The update or deletion of a policy. Its JSON is a stored format.
+   *
+   * @param version the version of the policy that the writer has read
+   */
+  record PendingWrite(
+      String id, String user, long policyId, long version, boolean isDeletion, long startMillis) {}
+
+  void add(PendingWrite write);
+
+  void remove(PendingWrite write);
+
+  List<PendingWrite> list();
+
+  /** Returns a journal for a process outside a cluster. */
+  static PolicyWriteJournal inMemory() {
+    Set<PendingWrite> writes = ConcurrentHashMap.newKeySet();
+    return new PolicyWriteJournal() {
+      @Override
+      public void add(PendingWrite write) {
+        writes.add(write);
+      }
+
+      @Override
+      public void remove(PendingWrite write) {
+        writes.remove(write);
+      }
+
+      @Override
+      public List<PendingWrite> list() {
+        return List.copyOf(writes);
+      }
+    };
+  }
+}

@@ -1,0 +1,92 @@
+package io.nyala.server.provisioning;
+
+import io.nyala.engine.cluster.StoreUnavailableException;
+import io.nyala.engine.cluster.VersionedRecords;
+import io.nyala.security.ranger.PrivilegeStore;
+import io.nyala.security.ranger.client.PolicyWriteJournal;
+import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Shares the unfinished writes to a Ranger Admin among the coordinators, and recovers them. */
+public final class SharedPolicyWrites implements PolicyWriteJournal {
+  private static final Logger LOG = LoggerFactory.getLogger(SharedPolicyWrites.class);
+  private static final String DIRECTORY = "writes";
+
+  private final VersionedRecords records;
+  private final PrivilegeStore store;
+
+  /** Used only by {@link #recover}. */
+  private List<PendingWrite> seen = List.of();
+
+  private SharedPolicyWrites(VersionedRecords records, PrivilegeStore store) {
+    this.records = records;
+    this.store = store;
+  }
+
+  /** Makes a store use the records. Returns the recovery, which one thread runs periodically. */
+  public static Runnable attach(VersionedRecords records, PrivilegeStore store) {
+    SharedPolicyWrites writes = new SharedPolicyWrites(records, store);
+    store.useJournal(writes);
+    return writes::recover;
+  }
+
+  @Override
+  public void add(PendingWrite write) {
+    try {
+      var unused =
+          records.create(
+              DIRECTORY + "/" + write.id(),
+              PolicyJson.write(write).getBytes(StandardCharsets.UTF_8));
+    } catch (StoreUnavailableException e) {
+      throw new NyalaException(
+          ErrorCode.POLICY_UNAVAILABLE,
+          "The policy was not changed, because ZooKeeper does not answer. Retry later",
+          e);
+    }
+  }
+
+  @Override
+  public void remove(PendingWrite write) {
+    var unused = records.delete(DIRECTORY + "/" + write.id(), VersionedRecords.ANY_VERSION);
+  }
+
+  @Override
+  public List<PendingWrite> list() {
+    return records.list(DIRECTORY).stream()
+        .flatMap(id -> records.read(DIRECTORY + "/" + id).stream())
+        .map(
+            stored ->
+                PolicyJson.read(
+                    new String(stored.content(), StandardCharsets.UTF_8), PendingWrite.class))
+        .toList();
+  }
+
+  /** Leaves each write to its own statement for one period. */
+  private void recover() {
+    List<PendingWrite> earlier = seen;
+    try {
+      seen = list();
+    } catch (RuntimeException e) {
+      LOG.debug("The unfinished writes of policies cannot be listed", e);
+      return;
+    }
+    for (PendingWrite write : seen.stream().filter(earlier::contains).toList()) {
+      try {
+        store.actingAs(store.inspection().identityOf(write.user())).recover(write);
+      } catch (RuntimeException e) {
+        LOG.error(
+            "The unfinished write {} by {} may have overwritten a change of policy {}, and cannot be recovered yet. Look at the versions after {} in Ranger. Cause: {}",
+            write.id(),
+            write.user(),
+            write.policyId(),
+            write.version(),
+            e.getMessage());
+      }
+    }
+  }
+}
