@@ -188,6 +188,6 @@ public interface CatalogSnapshot {
 
   /** Returns the earlier names of a table's columns. */
   default ColumnHistory columnHistory(TableSnapshot table) {
-    return ColumnHistory.ofPositions(table);
+    return ColumnHistory.unknown(table);
   }
 }

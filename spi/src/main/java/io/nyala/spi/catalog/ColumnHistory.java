@@ -28,7 +28,8 @@ public record ColumnHistory(
     String confirmedColumns) {
   /**
    * The table property that lists the columns for which the policies were written, in their order.
-   * The fields of a struct follow its name, as in {@code id,home,home.city,home.street}.
+   * The fields of a struct follow its name, as in {@code id,home,home.city,home.street}. The prefix
+   * {@code database.table:} also confirms the name of a renamed table.
    */
   public static final String PROPERTY = "nyala.policy.columns";
 
@@ -50,21 +51,32 @@ public record ColumnHistory(
             }
           });
     }
+    for (Map<I, String> schema : earlier) {
+      schema.forEach(
+          (id, name) -> {
+            if (!present.containsKey(id) && former.containsKey(lowerCase(name))) {
+              reused.add(
+                  lowerCase(name)); // The name of a dropped column has passed to another column.
+            }
+          });
+    }
     reused.retainAll(
         present.values().stream().map(ColumnHistory::lowerCase).collect(Collectors.toSet()));
     return new ColumnHistory(
         former, reused, known, normalize(properties.getOrDefault(PROPERTY, "")));
   }
 
-  /** Returns the history of a table without lasting ids, which only {@link #PROPERTY} can tell. */
-  public static ColumnHistory ofPositions(TableSnapshot table) {
-    String recorded = table.parameters().getOrDefault(PROPERTY, "");
-    return recorded.isBlank()
-        ? of(List.of(), Map.of(), Map.of())
-        : of(
-            List.of(byPosition(recorded, table)),
-            byPosition(listOf(table.allColumns()), table),
-            table.parameters());
+  /** Returns the history of a table whose format keeps no earlier schemas. */
+  public static ColumnHistory unknown(TableSnapshot table) {
+    return of(List.of(), Map.of(), table.parameters());
+  }
+
+  /** Compares a table's columns by position with an earlier result of {@link #listOf}. */
+  public static ColumnHistory ofPositions(String earlier, TableSnapshot table) {
+    return of(
+        List.of(byPosition(earlier, table)),
+        byPosition(listOf(table.allColumns()), table),
+        table.parameters());
   }
 
   /** Omits partition columns, which follow added columns and cannot be renamed. */
@@ -109,9 +121,15 @@ public record ColumnHistory(
     return !confirmedColumns.isEmpty() && (lists(table.columns()) || lists(table.allColumns()));
   }
 
+  /** Returns whether {@link #PROPERTY} confirms the table's name together with its columns. */
+  public boolean confirmsName(TableSnapshot table) {
+    return confirmedColumns.startsWith(table.name() + ":") && confirms(table);
+  }
+
   private boolean lists(List<Column> columns) {
-    return confirmedColumns.equals(listOf(columns))
-        || (confirmedColumns.equals(join(columns.stream().map(Column::name)))
+    String list = confirmedColumns.replaceFirst("^[^,:]+\\.[^,:]+:\\s*", "");
+    return list.equals(listOf(columns))
+        || (list.equals(join(columns.stream().map(Column::name)))
             && reusedNames.stream().noneMatch(path -> path.contains(".")));
   }
 

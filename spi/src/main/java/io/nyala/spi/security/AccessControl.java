@@ -1,5 +1,6 @@
 package io.nyala.spi.security;
 
+import io.nyala.spi.catalog.TableName;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +146,19 @@ public interface AccessControl {
    * the table lacks. Writes no audit record.
    */
   default Set<String> missingColumns(SecurableObject.TableObject table, Set<String> present) {
+    return Set.of();
+  }
+
+  /** Lists the names on which policies depend. Costs a pass over all policies. */
+  default List<PolicyTarget> targets() {
+    return List.of();
+  }
+
+  /**
+   * Returns the columns of a table, which a subquery of a rule reads, whose names or fields have
+   * meant other values before. Only the access control of a statement knows them, and it may block.
+   */
+  default Set<String> reusedColumns(TableName lookup) {
     return Set.of();
   }
 

@@ -37,12 +37,6 @@ public record TablePolicy(
   private static final String REFUSAL_END = " */";
 
   /**
-   * The row filter of a user whose restrictions have not followed the rename of a column. Reads are
-   * refused.
-   */
-  public static final String RENAME_FILTER = "false /* a protected column was renamed */";
-
-  /**
    * The user whose rights the subqueries of a row filter or mask have.
    *
    * @param name empty if the user is not known

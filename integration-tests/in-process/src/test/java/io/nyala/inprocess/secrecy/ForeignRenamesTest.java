@@ -7,25 +7,40 @@ import static io.nyala.inprocess.secrecy.PolicyBindingTest.mask;
 import static io.nyala.inprocess.secrecy.PolicyBindingTest.maskItem;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.server.access.SeenNames;
+import io.nyala.server.takeover.InMemoryRecords;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.type.DataType;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Another engine renames protected columns. Runs with the policy admin and Ranger's engine. */
 final class ForeignRenamesTest {
   @TempDir static Path directory;
   private static SelfServiceLab lab;
+  private static final InMemoryRecords RECORDS = new InMemoryRecords();
+  private static final InMemoryRecords.Connection STORE = RECORDS.connect();
+  private static Runnable sweep;
 
   @BeforeAll
   static void start() throws Exception {
     lab = new SelfServiceLab(directory);
+    sweep = lab.driver.seenNames().share(STORE, Clock.systemUTC());
     lab.run("admin", "grant all on database default to user sam");
   }
 
@@ -172,14 +187,12 @@ final class ForeignRenamesTest {
   }
 
   @Test
-  void anyReadRecordsTheColumnsForAPolicyOnSeveralTables() {
+  void anyReadRecordsTheColumnsForAPolicyOnSeveralTables() throws Exception {
     create("wild", "");
     lab.save("admin", mask("default/wild,tame/b,b2,b3", maskItem("sam", "MASK_NULL")));
+    var stored = lab.server.metastore().table("default", "wild").deepCopy();
     lab.run("admin", "select a from wild");
-    assertThat(lab.run("admin", "show tblproperties wild"))
-        .contains("a,b")
-        .doesNotContain("last_modified_by");
-    assertThat(lab.run("admin", "show create table wild")).doesNotContain("nyala.policy");
+    assertThat(lab.server.metastore().table("default", "wild")).isEqualTo(stored);
     renameInHive("wild", "b", "a");
     assertClosed("wild");
     renameInHive("wild", "a", "c");
@@ -253,5 +266,191 @@ final class ForeignRenamesTest {
         "create mask on evolving (b) to user sam using null",
         "alter table evolving set " + schema.formatted("b", "a"));
     assertThat(read("evolving")).isEqualTo("[[null, open]]");
+  }
+
+  private static void renameTableInHive(String from, String to) {
+    lab.server
+        .storage()
+        .editors()
+        .tableEditor()
+        .rename(new TableName("default", from), new TableName("default", to), "hive");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSwapScriptClosesOnlyTheOldTable(boolean hasIds) throws Exception {
+    String table = "swap_" + hasIds;
+    for (String name : List.of(table, table + "_new", table + "_twin")) {
+      create(name, "");
+      if (!hasIds) {
+        lab.server.metastore().table("default", name).setId(0);
+        lab.server.metastore().table("default", name).setCreateTime(name.endsWith("_new") ? 8 : 7);
+        lab.server.storage().catalog().invalidate(new TableName("default", name));
+      }
+    }
+    lab.run("admin", "create mask on " + table + " (b) to user sam using null");
+    renameTableInHive(table, table + "_old");
+    renameTableInHive(table + "_new", table);
+    assertThat(read(table)).isEqualTo("[[open, null]]");
+    assertThat(read(table + "_twin")).contains("secret");
+    assertClosed(table + "_old");
+    assertThat(lab.ask("sam", "drop table " + table + "_old").error()).startsWith("ACCESS_DENIED");
+    lab.run("admin", "alter table " + table + "_old rename to " + table + "_older");
+    assertClosed(table + "_older");
+    lab.run("admin", "create mask on " + table + "_older (b) to user sam using null");
+    assertThat(read(table + "_older")).isEqualTo("[[open, null]]");
+  }
+
+  @Test
+  void aRenamedTableOpensByAConfirmationOrWithoutItsOldRule() {
+    create("barred", "");
+    create("sifted", "");
+    lab.save("admin", denial("default/barred/*", "sam"));
+    lab.run(
+        "admin",
+        confirm("barred", "a,b"),
+        "create row filter on sifted to user sam using (a = 'x')");
+    renameTableInHive("barred", "barred2");
+    renameTableInHive("sifted", "sifted2");
+    assertClosed("barred2");
+    assertClosed("sifted2");
+    lab.run("admin", confirm("barred2", "default.barred2:a,b"), "drop row filter on sifted");
+    assertThat(List.of(read("barred2"), read("sifted2"))).containsOnly("[[open, secret]]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "stored by iceberg"})
+  void aCheckedRenameLeavesTheOldNameBehind(String format) {
+    String table = "own" + format.length();
+    create(table, format);
+    lab.save("admin", mask("default/" + table + "x/b", maskItem("sam", "MASK_NULL")));
+    lab.save("admin", mask("default/" + table + "/b", maskItem("sam", "MASK_NULL")));
+    lab.run(
+        "admin",
+        "alter table " + table + " rename to " + table + "x",
+        "drop mask on " + table + "x (b)");
+    assertThat(read(table + "x")).contains("secret");
+  }
+
+  @Test
+  void aColumnGrantDoesNotPassToAnotherColumn() {
+    create("granted", "");
+    lab.run("admin", "grant select (a) on table granted to user hana");
+    sweep.run();
+    renameInHive("granted", "c", "b");
+    lab.run("admin", "grant select (c) on table granted to user hana");
+    assertThat(lab.run("hana", "select c from granted")).isEqualTo("[[open]]");
+    renameInHive("granted", "c", "a");
+    assertThat(read("granted")).contains("secret");
+    assertThat(lab.ask("hana", "select a from granted").error()).contains("was renamed");
+    lab.run("admin", "revoke select (a) on table granted from user hana");
+    assertThat(lab.run("hana", "select c from granted")).isEqualTo("[[open]]");
+  }
+
+  @Test
+  void anExchangeInALookupTableNeedsAConfirmation() {
+    create("looking", "");
+    create("vault.pairs", "");
+    lab.save(
+        "admin",
+        filter("default/looking", filterItem("sam", "b in (select p.a from vault.pairs p)")));
+    sweep.run();
+    renameInHive("vault.pairs", "b", "a");
+    assertClosed("looking");
+    lab.run("admin", confirm("vault.pairs", "b,a"));
+    assertThat(read("looking")).contains("secret");
+    lab.run("admin", "alter table vault.pairs add columns (c string)");
+    assertThat(read("looking")).contains("secret");
+    lab.run("admin", "alter table vault.pairs replace columns (a string, b string)");
+    assertClosed("looking");
+  }
+
+  @Test
+  void aTableThatNobodyHasReadIsRecordedForAllCoordinators() {
+    create("unread", "");
+    lab.save("admin", mask("default/unread/b", maskItem("sam", "MASK_NULL")));
+    new SeenNames(
+            lab.services.enforcement().accessControl(), lab.server.storage().catalog().metastore())
+        .share(RECORDS.connect(), Clock.systemUTC())
+        .run();
+    renameInHive("unread", "b", "a");
+    assertClosed("unread");
+  }
+
+  @Test
+  void anEventTellsTheFormerName() {
+    create("reported", "");
+    lab.save("admin", mask("default/reported/b", maskItem("sam", "MASK_NULL")));
+    var before =
+        lab.server
+            .storage()
+            .catalog()
+            .metastore()
+            .cachedTable(new TableName("default", "reported"))
+            .orElseThrow()
+            .identified();
+    renameTableInHive("reported", "reported2");
+    lab.driver.seenNames().onChange(before, Optional.of(new TableName("default", "reported2")));
+    assertClosed("reported2");
+  }
+
+  @Test
+  void anOutageClosesOnlyUnrecordedTablesToRestrictedUsers() {
+    create("early", "");
+    create("late", "");
+    lab.run("admin", "create mask on early (b) to user sam using null");
+    STORE.cut();
+    try {
+      lab.run("admin", "create mask on late (b) to user sam using null", "select * from late");
+      assertThat(read("early")).isEqualTo("[[open, null]]");
+      assertThat(lab.ask("sam", "select * from late").error()).contains("ZooKeeper");
+      renameTableInHive("early", "early2");
+      assertClosed("early2");
+    } finally {
+      STORE.restore();
+    }
+    assertThat(read("late")).isEqualTo("[[open, null]]");
+  }
+
+  @Test
+  void aMaskMustFollowTheColumnOfAViewThatSparkReplaces() throws Exception {
+    lab.run("admin", "create view shown as select 'open' a, 'secret' b");
+    lab.save("admin", mask("default/shown,other/b", maskItem("sam", "MASK_NULL")));
+    lab.run("admin", "alter view shown as select 'secret' b, 'open' a");
+    assertThat(read("shown")).isEqualTo("[[null, open]]");
+    var stored = lab.server.metastore().table("default", "shown");
+    stored.setCreateTime(99);
+    stored.setViewExpandedText("select 'secret' c, 'open' a");
+    stored.getSd().getCols().get(0).setName("c");
+    lab.server.storage().catalog().invalidate(new TableName("default", "shown"));
+    assertClosed("shown");
+    lab.run("admin", confirm("shown", "c,a").replace("alter table", "alter view"));
+    assertThat(read("shown")).contains("secret");
+  }
+
+  @Test
+  void theRecordOfADroppedTableIsDeletedAfterTwoDays() throws Exception {
+    create("passing", "");
+    lab.server.metastore().table("default", "passing").setCreateTime(5);
+    create("staying", "");
+    lab.save("admin", mask("default/passing,staying/b", maskItem("sam", "MASK_NULL")));
+    InMemoryRecords records = new InMemoryRecords();
+    AtomicLong days = new AtomicLong();
+    InstantSource clock = () -> Instant.EPOCH.plus(Duration.ofHours(25 * days.get()));
+    Runnable daily =
+        new SeenNames(
+                lab.services.enforcement().accessControl(),
+                lab.server.storage().catalog().metastore())
+            .share(records.connect(), clock.withZone(ZoneOffset.UTC));
+    daily.run();
+    lab.run("admin", "drop table passing");
+    renameTableInHive("staying", "moved");
+    for (boolean isKept : List.of(true, false)) {
+      days.incrementAndGet();
+      daily.run();
+      String names = String.join(" ", records.namesBelow("tables"));
+      assertThat(names).contains("staying");
+      assertThat(names.contains("passing")).isEqualTo(isKept);
+    }
   }
 }

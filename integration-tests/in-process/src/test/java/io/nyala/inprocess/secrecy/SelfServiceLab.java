@@ -23,7 +23,7 @@ final class SelfServiceLab implements AutoCloseable {
 
   final PolicyServices services;
   final LocalServer server;
-  private final QueryDriver driver;
+  final QueryDriver driver;
   private final Map<String, KerberosLogin> logins = new ConcurrentHashMap<>();
 
   SelfServiceLab(Path directory) throws Exception {

@@ -62,11 +62,11 @@ final class ExpectedColumns {
     }
   }
 
-  private static boolean isInverted(@Nullable RangerPolicyResource names) {
+  static boolean isInverted(@Nullable RangerPolicyResource names) {
     return names != null && Boolean.TRUE.equals(names.getIsExcludes());
   }
 
-  private static List<String> namesIn(@Nullable RangerPolicyResource names) {
+  static List<String> namesIn(@Nullable RangerPolicyResource names) {
     return names == null
         ? List.of()
         : TagMatch.orEmpty(names.getValues()).stream()

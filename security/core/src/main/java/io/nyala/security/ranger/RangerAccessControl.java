@@ -18,6 +18,7 @@ import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.PolicySubqueryRules;
+import io.nyala.spi.security.PolicyTarget;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
@@ -591,5 +592,10 @@ public final class RangerAccessControl implements AccessControl {
         ErrorCode.POLICY_UNAVAILABLE,
         "No access policies are loaded, so all access is denied. Retry when the policy"
             + " admin (the server that stores policies) can be reached.");
+  }
+
+  @Override
+  public List<PolicyTarget> targets() {
+    return policies.current().map(engine -> RangerTargets.of(engine.policySet())).orElse(List.of());
   }
 }

@@ -191,7 +191,7 @@ final class RangerTableProtection implements TableProtection {
     };
   }
 
-  private static boolean hasSelect(List<RangerPolicyItem> items) {
+  static boolean hasSelect(List<RangerPolicyItem> items) {
     return items.stream()
         .flatMap(item -> item.getAccesses().stream())
         .anyMatch(access -> access.getType().matches("(?i)(hive:)?(select|all|_all|_read)"));

@@ -361,6 +361,11 @@ public final class Coordinator implements AutoCloseable {
             configuration.get(CoordinatorKeys.PLAN_CACHE_BYTES),
             clock,
             new SecureRandom());
+    runPeriodically(
+        "table-names",
+        0,
+        1_000,
+        statements.seenNames().share(new ZooKeeperRecords(execution.zooKeeper(), "names"), clock));
     SchedulingServices scheduling =
         new SchedulingServices(configuration, storage, execution.zooKeeper(), policies, clock);
     scheduling.addStatementsTo(statements);

@@ -1,10 +1,12 @@
 package io.nyala.server.access;
 
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.PolicySubqueryRules;
+import io.nyala.spi.security.PolicyTarget;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TableProtection;
@@ -101,5 +103,15 @@ public interface AccessControlWrapper extends AccessControl {
   default void audit(
       AccessContext context, List<AccessRequest> requests, boolean isAllowed, String reason) {
     delegate().audit(context, requests, isAllowed, reason);
+  }
+
+  @Override
+  default List<PolicyTarget> targets() {
+    return delegate().targets();
+  }
+
+  @Override
+  default Set<String> reusedColumns(TableName lookup) {
+    return delegate().reusedColumns(lookup);
   }
 }

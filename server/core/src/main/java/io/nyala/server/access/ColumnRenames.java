@@ -16,7 +16,6 @@ import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
 import io.nyala.spi.security.TableProtection;
 import io.nyala.storage.avro.schema.AvroTableSchema;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,27 +33,33 @@ import java.util.stream.Collectors;
  * and other engines rename columns without asking them.
  *
  * @param formerNames the former names of the present columns. A protected name that has vanished
- *     without a trace counts as a former name of {@link #UNKNOWN_COLUMN}
+ *     without a trace counts as a former name of {@link #UNKNOWN_NAME}
  * @param reusedNames the paths that have passed from one present column or field to another
+ * @param widenedNames see {@link NameRecord.Baseline#widenedNames}
  */
-public record ColumnRenames(
-    TableSnapshot table, Map<String, Set<String>> formerNames, Set<String> reusedNames) {
+record ColumnRenames(
+    TableSnapshot table,
+    Map<String, Set<String>> formerNames,
+    Set<String> reusedNames,
+    Set<String> widenedNames) {
   /** A name that only the wildcards of policies match. */
-  private static final String UNKNOWN_COLUMN = "(renamed)";
+  static final String UNKNOWN_NAME = "(renamed)";
 
-  static ColumnRenames of(AccessControl policies, TableSnapshot table, ColumnHistory history) {
-    if (history.confirms(table)) {
-      return new ColumnRenames(table, Map.of(), Set.of());
+  static ColumnRenames of(AccessControl policies, TableSnapshot table, SeenNames.Comparison seen) {
+    if (seen.isSettled()) {
+      return new ColumnRenames(table, Map.of(), Set.of(), Set.of());
     }
+    ColumnHistory history = seen.history();
     Set<String> present = namesOf(table.scannableColumns());
     Map<String, Set<String>> former = new HashMap<>(history.formerNames());
     former.keySet().retainAll(present);
     Set<String> missing = missingColumns(policies, table, present);
     missing.removeAll(history.knownNames());
     if (!missing.isEmpty()) {
-      former.put(UNKNOWN_COLUMN, missing);
+      former.put(UNKNOWN_NAME, missing);
     }
-    return new ColumnRenames(table, former, history.reusedNames());
+    return new ColumnRenames(
+        table, former, history.reusedNames(), seen.record().baseline().widenedNames(history));
   }
 
   private static Set<String> missingColumns(
@@ -71,32 +76,31 @@ public record ColumnRenames(
     return columns.stream().map(Column::name).collect(Collectors.toSet());
   }
 
-  /**
-   * Returns whether a checked change of a Hive table's columns would look like another engine's
-   * rename.
-   */
-  public static boolean needsRecord(
-      AccessControl policies, TableSnapshot table, List<Column> columns) {
-    return table.parameters().containsKey(ColumnHistory.PROPERTY)
-        || !Collections.disjoint(
-            namesOf(table.columns()), missingColumns(policies, table, namesOf(columns)));
+  /** Returns the renames since a table had the recorded columns. */
+  static ColumnHistory historySince(String recorded, TableSnapshot table, ColumnHistory ofFormat) {
+    if (!table.isView()) {
+      return readsByPosition(table) ? ColumnHistory.ofPositions(recorded, table) : ofFormat;
+    }
+    List<String> before = List.of(recorded.split(",", -1));
+    List<String> after = List.of(ColumnHistory.listOf(table.columns()).split(",", -1));
+    if (before.size() == after.size()) {
+      return ColumnHistory.ofPositions(recorded, table);
+    }
+    // Any new column of a view may show the values of a column that has disappeared.
+    Set<String> gone = new HashSet<>(before);
+    after.forEach(gone::remove);
+    Map<String, Set<String>> former = new HashMap<>();
+    after.stream().filter(name -> !before.contains(name)).forEach(name -> former.put(name, gone));
+    return new ColumnHistory(former, Set.of(), Set.copyOf(before), ofFormat.confirmedColumns());
   }
 
-  /**
-   * Returns whether a statement may store these columns in {@link ColumnHistory#PROPERTY} of a Hive
-   * table. It must not confirm a rename that nobody has checked.
-   */
-  public static boolean mayRecord(
-      AccessControl policies, TableSnapshot table, List<Column> columns) {
-    if (!readsByPosition(table)) {
-      return false;
-    }
-    ColumnHistory history = ColumnHistory.ofPositions(table);
-    return !history.confirmedColumns().equals(ColumnHistory.listOf(columns))
-        && keepsAllRules(policies, table, history)
-        && namesOf(columns)
-            .containsAll(
-                of(policies, table, history).formerNames().getOrDefault(UNKNOWN_COLUMN, Set.of()));
+  /** Returns whether the restrictions of all users suit the present columns. */
+  static boolean haveRulesFollowed(
+      AccessControl policies, TableSnapshot table, ColumnHistory history) {
+    return history
+            .knownNames()
+            .containsAll(missingColumns(policies, table, namesOf(table.scannableColumns())))
+        && keepsAllRules(policies, table, history);
   }
 
   /** Returns whether a column can show the values of an earlier column at its position. */
@@ -112,29 +116,23 @@ public record ColumnRenames(
         && !SystemDatabase.isSystemDatabase(table.name().database());
   }
 
-  /** Returns whether a rule of any user depends on the name of a data column. */
-  static boolean hasRuleOnName(AccessControl policies, TableSnapshot table) {
-    BiPredicate<String, String> breaksRule = breaksRule(policies, table);
-    return table.columns().stream()
-        .anyMatch(column -> breaksRule.test(column.name(), UNKNOWN_COLUMN));
-  }
-
   private static boolean keepsAllRules(
       AccessControl policies, TableSnapshot table, ColumnHistory history) {
     // The values of a dropped column would appear in the next column that is added.
-    Map<String, String> successors = new HashMap<>();
-    history.knownNames().forEach(name -> successors.put(name, UNKNOWN_COLUMN));
-    List.of(ColumnHistory.listOf(table.columns()).split(",", -1)).forEach(successors::remove);
-    history
-        .formerNames()
-        .forEach((name, former) -> former.forEach(old -> successors.put(old, name)));
-    if (successors.isEmpty()) {
+    Set<String> dropped = new HashSet<>(history.knownNames());
+    List.of(ColumnHistory.listOf(table.allColumns()).split(",", -1)).forEach(dropped::remove);
+    history.formerNames().values().forEach(dropped::removeAll);
+    if (dropped.isEmpty() && history.formerNames().isEmpty()) {
       return true;
     }
     BiPredicate<String, String> breaksRule = breaksRule(policies, table);
-    return history.reusedNames().isEmpty()
-        && successors.entrySet().stream()
-            .noneMatch(each -> breaksRule.test(each.getKey(), each.getValue()));
+    return history.reusedNames().stream().noneMatch(name -> breaksRule.test(name, UNKNOWN_NAME))
+        && dropped.stream().noneMatch(name -> breaksRule.test(name, UNKNOWN_NAME))
+        && history.formerNames().entrySet().stream()
+            .noneMatch(
+                renamed ->
+                    renamed.getValue().stream()
+                        .anyMatch(old -> breaksRule.test(old, renamed.getKey())));
   }
 
   /** Tests whether a rule reads an old name, or does not protect the new name. */
@@ -188,7 +186,7 @@ public record ColumnRenames(
                 wordPattern(path.substring(path.lastIndexOf('.') + 1)).matcher(expression).find());
   }
 
-  private static Pattern wordPattern(String name) {
+  static Pattern wordPattern(String name) {
     return Pattern.compile("(?iu)(?<!\\w)" + Pattern.quote(name.replace("`", "``")) + "(?!\\w)");
   }
 
@@ -214,11 +212,13 @@ public record ColumnRenames(
       AccessControl policies, AccessContext user, String old, String present) {
     Predicate<String> isDenied = column -> policies.isDeniedByPolicy(user, select(column));
     Predicate<String> isAllowed = column -> policies.isAllowed(user, select(column));
-    // A grant that lists only the new name was written after the rename.
+    // Any other grant that lists only the new name was written after the rename.
     return (isDenied.test(old) && !isDenied.test(present))
         || (!isAllowed.test(old)
             && isAllowed.test(present)
-            && (reusedNames.contains(present) || isAllowed.test(UNKNOWN_COLUMN)));
+            && (reusedNames.contains(present)
+                || widenedNames.contains(present)
+                || isAllowed.test(UNKNOWN_NAME)));
   }
 
   private AccessRequest select(String column) {

@@ -1,15 +1,22 @@
 package io.nyala.server.access;
 
-import io.nyala.spi.catalog.CatalogSnapshot;
+import io.nyala.server.access.SeenNames.Comparison;
+import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.TablePolicy;
+import io.nyala.storage.metastore.IdentifiedTable;
+import io.nyala.storage.metastore.client.TemporaryMetastore;
+import io.nyala.storage.snapshot.QuerySnapshot;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,31 +25,181 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Closes a table to the users whose restrictions have not followed its {@link ColumnRenames}. They
- * get a row filter, which also withholds statistics, files and changes. An instance serves one
- * statement.
+ * Refuses a table to the users whose restrictions have not followed a rename of the table or of its
+ * columns. Also applies the tags in table parameters. An instance serves one statement.
  */
 public final class RenameAwareAccess implements AccessControlWrapper {
-  private final AccessControl delegate;
-  private final CatalogSnapshot snapshot;
-  private final Consumer<TableSnapshot> onUse;
-  private final Map<TableName, ColumnHistory> histories = new ConcurrentHashMap<>();
+  private static final String COLUMN_REASON =
+      "a protected column was renamed or is missing. Ask the table's administrator to move its policies and tags to the new name. If they are right, the administrator lists the present columns in the table property "
+          + ColumnHistory.PROPERTY;
+  private static final String TABLE_REASON =
+      "the table was renamed, and its policies have not followed. Ask the table's administrator to add the new name to them. If they are right, the administrator sets the table property "
+          + ColumnHistory.PROPERTY
+          + " to 'database.table:' and the list of columns";
+  private static final String STORE_REASON =
+      "the record of its names cannot be read or written in ZooKeeper. Try again later, or ask an administrator to look at the coordinator's log";
 
-  /** Also applies the tags in table parameters. */
-  public RenameAwareAccess(AccessControl policies, CatalogSnapshot snapshot) {
-    this(policies, snapshot, table -> {});
+  /** A table with the history that its format keeps. */
+  private record Source(IdentifiedTable identified, ColumnHistory ofFormat) {}
+
+  private final TaggedAccess delegate;
+  private final SeenNames names;
+  private final Function<TableSnapshot, Optional<Source>> sourceLookup;
+  private final Map<TableName, Optional<Source>> sources = new ConcurrentHashMap<>();
+  private final Map<TableName, Comparison> comparisons = new ConcurrentHashMap<>();
+
+  private RenameAwareAccess(
+      TaggedAccess delegate,
+      SeenNames names,
+      Function<TableSnapshot, Optional<Source>> sourceLookup) {
+    this.delegate = delegate;
+    this.names = names;
+    this.sourceLookup = sourceLookup;
   }
 
-  /** Calls {@code onUse} with each table whose policy is asked for. */
-  public RenameAwareAccess(
-      AccessControl policies, CatalogSnapshot snapshot, Consumer<TableSnapshot> onUse) {
-    this.onUse = onUse;
-    this.delegate = new TaggedAccess(policies, snapshot::table);
-    this.snapshot = snapshot;
+  /** Decides about the tables of a statement's snapshot. */
+  public static RenameAwareAccess of(
+      AccessControl policies, SeenNames names, QuerySnapshot snapshot) {
+    return new RenameAwareAccess(
+        new TaggedAccess(policies, snapshot::table),
+        names,
+        table -> {
+          IdentifiedTable pinned = snapshot.pinnedTable(table).identified();
+          return Optional.of(
+              new Source(
+                  new IdentifiedTable(table, pinned.createTime(), pinned.id()),
+                  table.isView() ? ColumnHistory.unknown(table) : snapshot.columnHistory(table)));
+        });
+  }
+
+  /**
+   * Decides about tables that the statement does not read, and that must stay out of its snapshot.
+   */
+  public static RenameAwareAccess ofCatalog(AccessControl policies, SeenNames names) {
+    return new RenameAwareAccess(
+        new TaggedAccess(policies, names.catalog()::table),
+        names,
+        table ->
+            names
+                .catalog()
+                .cachedTable(table.name())
+                .map(
+                    found ->
+                        new Source(found.identified(), ColumnHistory.unknown(found.snapshot()))));
+  }
+
+  /** Finds the instance among the wrappers of a statement's access control. */
+  public static Optional<RenameAwareAccess> in(AccessControl statement) {
+    if (statement instanceof RenameAwareAccess found) {
+      return Optional.of(found);
+    }
+    return statement instanceof AccessControlWrapper wrapper
+        ? in(wrapper.delegate())
+        : Optional.empty();
+  }
+
+  /** Returns an instance that asks other policies about the same tables. */
+  public RenameAwareAccess withPolicies(AccessControl policies) {
+    return new RenameAwareAccess(
+        new TaggedAccess(policies, delegate.tableLookup()), names, sourceLookup);
+  }
+
+  private Optional<Source> sourceOf(TableName name) {
+    return SystemDatabase.isSystemDatabase(name.database()) || TemporaryMetastore.isTemporary(name)
+        ? Optional.empty()
+        : sources.computeIfAbsent(
+            name, absent -> delegate.tableLookup().apply(name).flatMap(sourceLookup));
+  }
+
+  private Comparison comparisonOf(Source source) {
+    return comparisons.computeIfAbsent(
+        source.identified().table().name(),
+        absent -> names.compare(source.identified(), source.ofFormat(), false));
+  }
+
+  /** Records a table under the present policies. After a failure, the next read tries again. */
+  public void record(TableName name) {
+    sourceOf(name)
+        .ifPresent(source -> names.compare(source.identified(), source.ofFormat(), false));
+  }
+
+  /** Returns the action to run after a RENAME TO that has passed the check of policies. */
+  public static Runnable prepareRename(AccessControl statement, TableName name, TableName target) {
+    RenameAwareAccess renames = in(statement).orElse(null);
+    if (renames == null) {
+      return () -> {};
+    }
+    renames.record(name);
+    Optional<Source> source = renames.sourceOf(name);
+    return () ->
+        source.ifPresent(before -> renames.names.acceptRename(before.identified(), target));
+  }
+
+  /**
+   * Returns whether a checked change of columns must set {@link ColumnHistory#PROPERTY}, so that it
+   * does not count as another engine's. That must confirm no earlier rename, and no rename under a
+   * column grant or in a lookup table, which ALTER TABLE does not check.
+   */
+  public boolean confirmsChange(TableName name, List<Column> columns, boolean isSingleColumn) {
+    Source source = sourceOf(name).orElse(null);
+    if (source == null || !ColumnRenames.readsByPosition(source.identified().table())) {
+      return false;
+    }
+    TableSnapshot table = source.identified().table();
+    Comparison seen = comparisonOf(source);
+    NameRecord record = seen.record();
+    boolean isLookup = !record.lookupColumns().isEmpty();
+    if (!seen.isSettled() || !(isLookup || names.targets().concerns(table))) {
+      return false;
+    }
+    ColumnHistory change =
+        ColumnHistory.ofPositions(
+            ColumnHistory.listOf(table.columns()), table.withTraits(table.traits(), columns));
+    // DROP COLUMN shifts later columns only if they keep their values.
+    boolean dropsByName =
+        isSingleColumn
+            && columns.size() < table.columns().size()
+            && !change.formerNames().isEmpty();
+    return dropsByName
+        ? reusedColumns(source, record).isEmpty()
+        : !isLookup && record.baseline().widenedNames(change).isEmpty();
+  }
+
+  @Override
+  public Set<String> reusedColumns(TableName lookup) {
+    Source source = sourceOf(lookup).orElse(null);
+    if (source == null) {
+      return Set.of();
+    }
+    Comparison seen = names.compare(source.identified(), source.ofFormat(), true);
+    if (!seen.isStored()) {
+      throw new NyalaException(
+          ErrorCode.POLICY_UNAVAILABLE,
+          "A row filter or mask cannot read a table: " + STORE_REASON);
+    }
+    return reusedColumns(source, seen.record());
+  }
+
+  private static Set<String> reusedColumns(Source source, NameRecord record) {
+    TableSnapshot table = source.identified().table();
+    if (record.spentConfirmation().isEmpty()
+        && source.ofFormat().confirms(table)
+        && record.lookupColumns().size() == 1) {
+      return Set.of();
+    }
+    return record.lookupColumns().stream()
+        .flatMap(
+            columns ->
+                ColumnRenames.historySince(columns, table, source.ofFormat())
+                    .reusedNames()
+                    .stream())
+        .flatMap(path -> Stream.of(path, path.split("\\.", 2)[0]))
+        .collect(Collectors.toSet());
   }
 
   @Override
@@ -73,15 +230,17 @@ public final class RenameAwareAccess implements AccessControlWrapper {
   @Override
   public TablePolicy tablePolicy(
       AccessContext context, String database, String name, List<String> columns) {
-    TableSnapshot table = snapshot.table(new TableName(database, name)).orElse(null);
-    if (table == null || table.isView() || SystemDatabase.isSystemDatabase(database)) {
+    Source source = sourceOf(new TableName(database, name)).orElse(null);
+    if (source == null) {
       return delegate.tablePolicy(context, database, name, columns);
     }
-    onUse.accept(table);
-    ColumnHistory history =
-        histories.computeIfAbsent(table.name(), absent -> snapshot.columnHistory(table));
-    ColumnRenames renames = ColumnRenames.of(delegate, table, history);
+    TableSnapshot table = source.identified().table();
+    Comparison seen = comparisonOf(source);
+    ColumnRenames renames = ColumnRenames.of(delegate, table, seen);
     Set<String> otherNames = renames.names();
+    if (!seen.formerTables().isEmpty() || !seen.isStored()) {
+      table.allColumns().forEach(column -> otherNames.add(column.name()));
+    }
     columns.forEach(otherNames::remove);
     TablePolicy policy =
         delegate.tablePolicy(
@@ -90,11 +249,56 @@ public final class RenameAwareAccess implements AccessControlWrapper {
     Set<String> delegatedParts = new HashSet<>(policy.delegatedParts());
     masks.keySet().removeAll(otherNames);
     delegatedParts.removeAll(otherNames);
-    Optional<String> filter = policy.rowFilter();
-    if (renames.liftRestriction(delegate, context, policy)) {
-      filter = Optional.of(TablePolicy.RENAME_FILTER);
-      delegatedParts.remove(TablePolicy.ROW_FILTER_KEY);
+    Optional<String> refusal =
+        renames.liftRestriction(delegate, context, policy)
+            ? Optional.of(COLUMN_REASON)
+            : findRefusal(context, table, seen, policy);
+    // The filter FALSE stands for the lost rule, so that the user cannot drop the table either.
+    TablePolicy asked =
+        new TablePolicy(
+            refusal.map(reason -> "FALSE").or(policy::rowFilter),
+            masks,
+            policy.policyVersion(),
+            policy.editors(),
+            delegatedParts);
+    return refusal.map(asked::withRefusal).orElse(asked);
+  }
+
+  private Optional<String> findRefusal(
+      AccessContext user, TableSnapshot table, Comparison seen, TablePolicy policy) {
+    // The tags in a table's parameters move with the table, so the former name is asked without
+    // them.
+    if (seen.formerTables().entrySet().stream()
+        .anyMatch(
+            former ->
+                new FormerTable(
+                        delegate.delegate(), user, table, former.getKey(), former.getValue())
+                    .liftsRestriction(policy))) {
+      return Optional.of(TABLE_REASON);
     }
-    return new TablePolicy(filter, masks, policy.policyVersion(), policy.editors(), delegatedParts);
+    return !seen.isStored() && (policy.hasOwnRules() || mayBeRestricted(user, table))
+        ? Optional.of(STORE_REASON)
+        : Optional.empty();
+  }
+
+  /** Also asks about the columns that policies name, which the table may have had. */
+  private boolean mayBeRestricted(AccessContext user, TableSnapshot table) {
+    TableName name = table.name();
+    List<String> columns =
+        Stream.concat(
+                table.allColumns().stream().map(Column::name),
+                names.targets().of(name).stream().flatMap(target -> target.columns().stream()))
+            .distinct()
+            .toList();
+    return delegate.tablePolicy(user, name.database(), name.table(), columns).hasOwnRules()
+        || !columns.stream()
+            .allMatch(
+                column ->
+                    delegate.isAllowed(
+                        user,
+                        new AccessRequest(
+                            AccessAction.SELECT,
+                            new SecurableObject.ColumnObject(
+                                name.database(), name.table(), column))));
   }
 }

@@ -48,7 +48,10 @@ final class AccessReport {
     this.columns = table.allColumns().stream().map(Column::name).toList();
     AccessContext context = new AccessContext(inspection.identityOf(user), "", "");
     this.subject = table.owner().equals(user) ? context.asTableOwner() : context;
-    this.simulation = new RenameAwareAccess(inspection.simulate(records::add), caller.snapshot());
+    this.simulation =
+        RenameAwareAccess.in(caller.accessControl())
+            .orElseThrow()
+            .withPolicies(inspection.simulate(records::add));
     ViewShares shares = new ViewShares(caller.accessControl(), context);
     this.areSourcesShared =
         ViewSources.readsOf(table, caller.snapshot(), caller.accessControl()).stream()
@@ -75,8 +78,10 @@ final class AccessReport {
     }
     addDecision(rows, AccessAction.ALTER, table, "*");
     addDecision(rows, AccessAction.DROP, table, "*");
+    policy.refusal().ifPresent(reason -> rows.add("ROW FILTER", "*", "refused: " + reason, null));
     policy
         .rowFilter()
+        .filter(text -> policy.refusal().isEmpty())
         .ifPresent(
             text ->
                 addText(
@@ -116,7 +121,7 @@ final class AccessReport {
   }
 
   private void addText(TextRows rows, String access, String column, String text, long policyId) {
-    boolean isShown = text.equals(TablePolicy.RENAME_FILTER) || isReadable.test(policyId);
+    boolean isShown = isReadable.test(policyId);
     rows.add(
         access, column, isShown ? text : AdministeredPolicies.HIDDEN_TEXT, Long.toString(policyId));
   }

@@ -62,7 +62,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
@@ -145,11 +144,8 @@ public final class AccessStatements {
   }
 
   /** Registers the statements about masks and row filters, and SHOW ACCESS. */
-  void addRestrictionsTo(
-      StatementRegistry table,
-      ExpressionChecks expressions,
-      Consumer<TableSnapshot> policyColumnWriter) {
-    new RestrictionStatements(privilegeStore, this, expressions, policyColumnWriter).addTo(table);
+  void addRestrictionsTo(StatementRegistry table, ExpressionChecks expressions) {
+    new RestrictionStatements(privilegeStore, this, expressions).addTo(table);
   }
 
   private void registerRoleStatements(Section section) {

@@ -21,7 +21,6 @@ import io.nyala.server.statement.RunningQueries;
 import io.nyala.server.statement.SiteDefaults;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.write.StorageLimits;
-import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
@@ -34,7 +33,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -46,7 +44,6 @@ public final class CatalogStatements {
   private final TableChangeCompiler changeCompiler;
   private final AccessStatements accessStatements;
   private final BiPredicate<String, SecurableObject> owns;
-  private final Consumer<TableSnapshot> policyColumnWriter;
   private final SessionStatements sessionStatements;
   private final InspectionStatements inspectionStatements;
   private final FunctionStatements functionStatements;
@@ -87,8 +84,6 @@ public final class CatalogStatements {
                 : object instanceof DatabaseObject database
                     && catalog.metastore().owners().ownsDatabase(user, database.database());
     CatalogEditor editor = editors.catalogEditor();
-    this.policyColumnWriter =
-        table -> editors.tableEditor().recordPolicyColumns(table, commits.locks());
     ResourceAccess resources = new ResourceAccess(fileServices);
     SiteDefaults defaults = new SiteDefaults(fileServices.hdfs().configuration()::get);
     this.sessionStatements =
@@ -184,12 +179,8 @@ public final class CatalogStatements {
     functionStatements.addTo(table, expressions);
     inspectionStatements.addTo(table);
     accessStatements.addTo(table, owns);
-    accessStatements.addRestrictionsTo(table, expressions, policyColumnWriter);
+    accessStatements.addRestrictionsTo(table, expressions);
     sessionStatements.addTo(table);
     impalaStatements.addTo(table);
-  }
-
-  public Consumer<TableSnapshot> policyColumnWriter() {
-    return policyColumnWriter;
   }
 }

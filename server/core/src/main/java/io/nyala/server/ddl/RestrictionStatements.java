@@ -18,7 +18,7 @@ import io.nyala.security.restriction.ListedRestriction;
 import io.nyala.security.restriction.RestrictionEditor;
 import io.nyala.security.restriction.RestrictionRule;
 import io.nyala.security.restriction.RestrictionTarget;
-import io.nyala.server.access.ColumnRenames;
+import io.nyala.server.access.RenameAwareAccess;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.ExpressionChecks;
 import io.nyala.server.ddl.task.TextRows;
@@ -28,7 +28,6 @@ import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -40,17 +39,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Compiles the statements about masks and row filters. They look nothing up before they run,
  * because only the policy admin knows who administers policies.
  */
 record RestrictionStatements(
-    PrivilegeStore store,
-    AccessStatements grants,
-    ExpressionChecks expressions,
-    Consumer<TableSnapshot> policyColumnWriter) {
+    PrivilegeStore store, AccessStatements grants, ExpressionChecks expressions) {
   void addTo(StatementRegistry table) {
     Section section = table.section(RIGHTS);
     section
@@ -152,26 +147,9 @@ record RestrictionStatements(
           .put(rules, create.replaces())
           .forEach(scope.listener()::warn);
       column.flatMap(rule::warningFor).ifPresent(scope.listener()::warn);
-      recordColumns(scope, table);
+      RenameAwareAccess.in(context.accessControl())
+          .ifPresent(renames -> renames.record(table.name()));
     };
-  }
-
-  /** Lets later queries notice that another engine has exchanged the names of columns. */
-  private void recordColumns(StatementScope scope, TableSnapshot table) {
-    if (!ColumnRenames.mayRecord(scope.context().accessControl(), table, table.columns())) {
-      return;
-    }
-    try {
-      policyColumnWriter.accept(table);
-    } catch (NyalaException e) {
-      scope
-          .listener()
-          .warn(
-              "The rule is stored, but the columns of "
-                  + table.name()
-                  + " could not be recorded. List them in the table property "
-                  + ColumnHistory.PROPERTY);
-    }
   }
 
   private static Column columnOf(TableSnapshot table, Identifier written) {

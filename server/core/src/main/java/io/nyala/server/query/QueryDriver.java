@@ -18,11 +18,11 @@ import io.nyala.planner.plan.PlannedQuery;
 import io.nyala.security.audit.StatementRecording;
 import io.nyala.server.access.ExemptTablesAccess;
 import io.nyala.server.access.OwnRowsAccess;
-import io.nyala.server.access.PolicyColumnRecorder;
 import io.nyala.server.access.RecordedAccess;
 import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.access.RenameAwareAccess;
 import io.nyala.server.access.RestrictionReportingAccess;
+import io.nyala.server.access.SeenNames;
 import io.nyala.server.access.StoredDataAccess;
 import io.nyala.server.access.TableReportingAccess;
 import io.nyala.server.access.TaggedAccess;
@@ -77,7 +77,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -109,7 +108,10 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
   private final CatalogEditors editors;
   private final AccessControl accessControl;
   private final ProtectedTables protectedTables;
-  private final PolicyColumnRecorder policyColumns;
+
+  /** Replaced only in the driver of a trial, whose policies must change no record. */
+  private SeenNames seenNames;
+
   private final StoredDataAccess.Lookups storedData;
   private final CatalogStatements catalogStatements;
   private final UserFunctions functions;
@@ -155,8 +157,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     this.editors = editors;
     this.accessControl = new OwnRowsAccess(accessControl, catalog.metastore().systemTables());
     this.protectedTables = new ProtectedTables(accessControl);
-    this.policyColumns =
-        new PolicyColumnRecorder(accessControl, catalogStatements.policyColumnWriter());
+    this.seenNames = new SeenNames(accessControl, catalog.metastore());
     this.storedData =
         new StoredDataAccess.Lookups(
             accessControl, catalog.metastore(), remoteAccess, fileServices);
@@ -325,8 +326,6 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     AtomicInteger replans = new AtomicInteger();
     long earlierChange = session.latestTableChange();
     Set<TableName> targets = ConcurrentHashMap.newKeySet();
-    Map<TableName, TableSnapshot> sources = new ConcurrentHashMap<>();
-    Consumer<TableSnapshot> onUse = table -> sources.put(table.name(), table);
     Map<String, Runnable> afterRemovals = new ConcurrentHashMap<>();
     BiConsumer<AccessAction, TableName> onChange =
         (action, table) -> {
@@ -349,7 +348,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
               () -> {
                 RecordedAccess recorded =
                     new RecordedAccess(
-                        newScope(session, queryId, text, snapshot, listener, onChange, onUse));
+                        newScope(session, queryId, text, snapshot, listener, onChange));
                 CompiledStatement compiled = compiler.apply(recorded.recordingScope());
                 recordedCheck.set(recorded.finish(compiled));
                 return compiled;
@@ -370,14 +369,11 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
                                 text,
                                 newSnapshot,
                                 listener,
-                                onChange,
-                                onUse)))
+                                onChange)))
                     : Optional.empty();
               },
               properties ->
                   session.mayHaveChangedTablesAfter(earlierChange, properties.tables().get()));
-      sources.keySet().removeAll(targets); // A change expects its table as it was compiled.
-      policyColumns.recordAll(sources.values());
       // Record no table change for a statement with a result set. EXPLAIN of a write checks the
       // write's privileges, and thus has target tables, but changes nothing.
       if (!targets.isEmpty() && statement.schema().isEmpty()) {
@@ -443,7 +439,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
       String text,
       QuerySnapshot snapshot,
       ExecutionListener listener) {
-    return newScope(session, queryId, text, snapshot, listener, (action, table) -> {}, table -> {});
+    return newScope(session, queryId, text, snapshot, listener, (action, table) -> {});
   }
 
   /**
@@ -458,8 +454,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
       String text,
       QuerySnapshot snapshot,
       ExecutionListener listener,
-      BiConsumer<AccessAction, TableName> onChange,
-      Consumer<TableSnapshot> onUse) {
+      BiConsumer<AccessAction, TableName> onChange) {
     CostMeter meter = CostMeter.current();
     if (meter.reach().hasTenant()) {
       String words = StatementRecording.REDACTED.textToRecord(text);
@@ -473,14 +468,18 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
                 new StoredDataAccess(
                     new ExemptTablesAccess(
                         new RestrictionReportingAccess(
-                            new RenameAwareAccess(accessControl, snapshot, onUse),
+                            RenameAwareAccess.of(accessControl, seenNames, snapshot),
                             meter,
                             (table, columns) ->
                                 protectedTables.contains(table, columns)
                                     || TaggedAccess.hasTags(snapshot.table(table.tableName()))),
                         session.temporaryTables()::belongsToSession),
                     snapshot,
-                    storedData),
+                    new StoredDataAccess.Lookups(
+                        RenameAwareAccess.ofCatalog(storedData.policies(), seenNames),
+                        storedData.catalog(),
+                        storedData.remoteAccess(),
+                        storedData.files())),
                 (action, table) -> {
                   if (CHANGE_ACTIONS.contains(action)) {
                     onChange.accept(action, table);
@@ -525,6 +524,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
             0,
             clock,
             random);
+    driver.seenNames = seenNames;
     String queryId = "trial-" + session.sessionId();
     QuerySnapshot snapshot = openSnapshot(session);
     try {
@@ -755,5 +755,9 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     return views.isEmpty()
         ? analysis.grantedAccess()
         : analysis.grantedAccess().withMaterializedViewAccess(views);
+  }
+
+  public SeenNames seenNames() {
+    return seenNames;
   }
 }

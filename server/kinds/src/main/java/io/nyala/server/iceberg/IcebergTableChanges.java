@@ -10,6 +10,7 @@ import io.nyala.planner.parser.DefinitionStatement.DropTable;
 import io.nyala.planner.parser.DefinitionStatement.PartitionComparison;
 import io.nyala.planner.parser.DefinitionStatement.TruncateTable;
 import io.nyala.planner.parser.Statement.PartitionKey;
+import io.nyala.server.access.RenameAwareAccess;
 import io.nyala.server.ddl.alter.PropertyChanges;
 import io.nyala.server.ddl.alter.TablePropertyChecks;
 import io.nyala.server.ddl.alter.TableRename;
@@ -89,6 +90,8 @@ record IcebergTableChanges(
             context, tableWithAllColumnVersions, target, new TableTags(table.parameters()));
     new PolicyPreservation(context, tableWithAllColumnVersions)
         .checkMove(target, table.parameters(), tags);
+    Runnable acceptRename =
+        RenameAwareAccess.prepareRename(context.accessControl(), table.name(), target);
     // Recovery finds the tables of an unfinished statement by their names.
     commitLog.requireNoUnfinishedWrite(table.name(), table.location());
     if (metastore.externalCatalogs().containsDatabase(target.database())) {
@@ -98,12 +101,14 @@ record IcebergTableChanges(
                   context,
                   table,
                   target,
-                  () ->
-                      restTables.rename(
-                          createIcebergCaller(context, table.name(), cancellation),
-                          table.name(),
-                          target,
-                          tags)));
+                  () -> {
+                    restTables.rename(
+                        createIcebergCaller(context, table.name(), cancellation),
+                        table.name(),
+                        target,
+                        tags);
+                    acceptRename.run();
+                  }));
     }
     return metastoreChanges
         .withExclusiveLock(
@@ -118,6 +123,7 @@ record IcebergTableChanges(
                   () ->
                       editor.renameWithoutMovingDirectory(
                           table.name(), target, context.user(), Optional.empty()));
+              acceptRename.run();
             },
             target)
         .rehearsedAs(() -> editor.rename(table.name(), target, context.user()));

@@ -146,7 +146,7 @@ final class PinnedDeltaTables implements PinnedTables {
   public ColumnHistory columnHistory(TableSnapshot table) {
     Pinned latest = latestByTable.get(table.name());
     if (latest == null) {
-      return ColumnHistory.ofPositions(table);
+      return ColumnHistory.unknown(table);
     }
     LoggedNames names = latest.version().names();
     return ColumnHistory.of(names.schemas(), names.present(), table.parameters());

@@ -338,4 +338,8 @@ public final class CachedTable {
     return metastoreTable.getId() == other.getId()
         && metastoreTable.getCreateTime() == other.getCreateTime();
   }
+
+  public IdentifiedTable identified() {
+    return new IdentifiedTable(snapshot(), metastoreTable.getCreateTime(), metastoreTable.getId());
+  }
 }

@@ -46,10 +46,13 @@ final class EventMessages {
    * Returns a table as CREATE TABLE or ALTER TABLE left it; empty if the message cannot be read.
    */
   static Optional<Table> resultingTable(NotificationEvent event) {
-    Optional<String> json =
-        textField(
-            event,
-            event.getEventType().equals("CREATE_TABLE") ? "tableObjJson" : "tableObjAfterJson");
+    return tableIn(
+        event, event.getEventType().equals("CREATE_TABLE") ? "tableObjJson" : "tableObjAfterJson");
+  }
+
+  /** Returns the table in a field of the message; empty if it cannot be read. */
+  static Optional<Table> tableIn(NotificationEvent event, String field) {
+    Optional<String> json = textField(event, field);
     Table table = new Table();
     try {
       new TDeserializer(new TJSONProtocol.Factory())

@@ -98,6 +98,7 @@ public final class MetastoreCatalog implements AutoCloseable {
   private final RewriteEnabledViews rewriteEnabledViews;
   private final TableListings tableListings;
   private final OwnerLookup owners;
+  private final TableWatch watch;
   private final ConstraintKeeper constraints;
   private final Object cacheLock = new Object();
 
@@ -129,6 +130,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     this.client = router.client();
     this.avroColumns = new AvroTableColumns(router, avroSchemaFiles);
     this.config = config;
+    this.watch = new TableWatch(client, classifier);
     this.tables =
         new MetadataCache<>(
             config.catalogCache().bytesOf(CacheShare.TABLES),
@@ -189,6 +191,10 @@ public final class MetastoreCatalog implements AutoCloseable {
     return router.externalCatalogs();
   }
 
+  public TableWatch watch() {
+    return watch;
+  }
+
   public ConstraintKeeper constraints() {
     return constraints;
   }
@@ -223,6 +229,7 @@ public final class MetastoreCatalog implements AutoCloseable {
       invalidateDatabase(event.getDbName());
     }
     if (!event.isSetCatName() || event.getCatName().equalsIgnoreCase("hive")) {
+      watch.apply(event);
       updateIndexes(event);
       constraints.index().apply(event);
     }

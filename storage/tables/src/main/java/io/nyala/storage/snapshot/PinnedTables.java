@@ -44,7 +44,7 @@ public interface PinnedTables {
 
   /** Returns the earlier names of the columns of {@link #currentDefinition}. */
   default ColumnHistory columnHistory(TableSnapshot table) {
-    return ColumnHistory.ofPositions(table);
+    return ColumnHistory.unknown(table);
   }
 
   /** See {@link QuerySnapshot#readWarning}. */

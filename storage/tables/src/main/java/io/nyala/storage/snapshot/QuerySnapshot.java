@@ -311,7 +311,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
     return pinnedKindOf(table).layoutForWriting(table);
   }
 
-  private CachedTable pinnedTable(TableSnapshot table) {
+  /** Returns the catalog's entry from which a table of this query comes. */
+  public CachedTable pinnedTable(TableSnapshot table) {
     table(table.name());
     return pinnedTables
         .get(table.name())

@@ -8,7 +8,9 @@ import io.nyala.planner.analyzer.scope.Field;
 import io.nyala.planner.analyzer.scope.Scope;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.authorization.AccessTracker;
+import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.authorization.TableUse;
+import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.TableName;
@@ -87,12 +89,14 @@ final class PolicyExpressions {
     if (policy.rowFilter().isEmpty()) {
       return rows;
     }
-    if (policy.rowFilter().get().equals(TablePolicy.RENAME_FILTER)) {
+    if (policy.refusal().isPresent()) {
+      boolean isNamed = analysisContext.authorizationMode() == AuthorizationMode.USER;
       throw HiveErrors.accessDenied(
           analysisContext.plannerContext().accessContext().identity().user(),
-          HiveErrors.missingPrivilegeText("SELECT", table.database() + "/" + table.table())
-              + ": a protected column was renamed or is missing. Ask the table's administrator to move its policies and tags to the new name. If they are right, the administrator lists the present columns in the table property "
-              + ColumnHistory.PROPERTY);
+          "may not read "
+              + (isNamed ? "[" + table.table() + "]" : "a table of the view")
+              + ": "
+              + policy.refusal().get());
     }
     Scope scope = new Scope(rows, fields, null);
     RexNode condition =
@@ -164,8 +168,24 @@ final class PolicyExpressions {
     LookupWriters writers =
         new LookupWriters(analysisContext.plannerContext(), table, policy.editorOf(part));
     tracker.tableUses().stream().skip(earlierUses).forEach(writers::check);
+    tracker.tableUses().stream().skip(earlierUses).forEach(this::requireSameColumns);
     policyReads.referencedColumns().addAll(readByOtherParts);
     return expression;
+  }
+
+  /** Refuses a subquery that reads a name which has passed to another column. */
+  private void requireSameColumns(TableUse lookup) {
+    PlannerContext context = analysisContext.plannerContext();
+    if (context.accessControl().reusedColumns(lookup.table()).stream()
+        .anyMatch(lookup.referencedColumns()::contains)) {
+      log.error(
+          "A rule of {} reads a renamed column of {}; access is denied", table, lookup.table());
+      throw HiveErrors.accessDenied(
+          context.accessContext().identity().user(),
+          HiveErrors.missingPrivilegeText("SELECT", table.database() + "/" + table.table())
+              + ": its row filter or mask reads a table in which a column was renamed. Ask the policy administrator to check the rule, and to list that table's columns in its property "
+              + ColumnHistory.PROPERTY);
+    }
   }
 
   private RexNode analyzeOrDeny(

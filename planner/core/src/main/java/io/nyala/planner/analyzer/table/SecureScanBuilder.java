@@ -17,7 +17,6 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.VirtualColumn;
-import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.security.TablePolicy;
 import io.nyala.spi.type.DataType;
@@ -110,15 +109,6 @@ public final class SecureScanBuilder {
    */
   private TablePolicy policyOf(TableSnapshot table) {
     TablePolicy policy = analysisContext.accessTracker().rowFilterAndMasksOf(table);
-    if (policy.refusal().isPresent()) {
-      boolean isNamed = analysisContext.authorizationMode() == AuthorizationMode.USER;
-      throw HiveErrors.accessDenied(
-          analysisContext.plannerContext().accessContext().identity().user(),
-          "may not read "
-              + (isNamed ? "[" + table.name().table() + "]" : "a table of the view")
-              + ": "
-              + policy.refusal().get());
-    }
     if (policy.rowFilter().isEmpty() || table.remoteKind().orElse(null) != RemoteTableKind.KAFKA) {
       return policy;
     }

@@ -7,7 +7,7 @@ import io.nyala.planner.parser.AlterStatement.UpdateColumns;
 import io.nyala.planner.parser.DefinitionStatement.ColumnDefinition;
 import io.nyala.planner.parser.DefinitionStatement.TableConstraint;
 import io.nyala.planner.parser.Statement.PartitionKey;
-import io.nyala.server.access.ColumnRenames;
+import io.nyala.server.access.RenameAwareAccess;
 import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.table.AvroSchemaColumns;
 import io.nyala.server.ddl.table.ConstraintStatements;
@@ -127,8 +127,11 @@ public final class ColumnChanges {
       TableEditor writer, StatementContext context, TableSnapshot table, NewColumns change) {
     String user = context.user();
     boolean records =
-        ColumnRenames.needsRecord(context.accessControl(), table, change.columns())
-            && ColumnRenames.mayRecord(context.accessControl(), table, change.columns());
+        RenameAwareAccess.in(context.accessControl())
+            .filter(
+                renames ->
+                    renames.confirmsChange(table.name(), change.columns(), change.isSingleColumn()))
+            .isPresent();
     TableName name = table.name();
     catalog.runWithTableUpdateLock(
         name,

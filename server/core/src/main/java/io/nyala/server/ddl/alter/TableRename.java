@@ -5,6 +5,7 @@ import io.nyala.planner.authorization.ViewRead;
 import io.nyala.planner.authorization.ViewShares;
 import io.nyala.planner.parser.AlterStatement.Rename;
 import io.nyala.planner.parser.Statement.PartitionKey;
+import io.nyala.server.access.RenameAwareAccess;
 import io.nyala.server.ddl.table.PolicyPreservation;
 import io.nyala.server.ddl.table.TagPreservation;
 import io.nyala.server.ddl.task.TableChangeCompiler;
@@ -85,6 +86,8 @@ public final class TableRename {
               + " first");
     }
     new PolicyPreservation(context, table).checkMove(target, table.parameters(), tags);
+    Runnable acceptRename =
+        RenameAwareAccess.prepareRename(context.accessControl(), table.name(), target);
     return changeCompiler
         .withExclusiveLock(
             context,
@@ -98,6 +101,7 @@ public final class TableRename {
                   table,
                   target,
                   () -> directoryMovingRename.rename(context, table.name(), target, lockId));
+              acceptRename.run();
             },
             target)
         .rehearsedAs(

@@ -207,7 +207,7 @@ public final class IcebergStates implements PinnedTables {
   @Override
   public ColumnHistory columnHistory(TableSnapshot table) {
     IcebergSnapshot state = icebergSnapshots.get(new StateKey(table.name(), table.snapshotId()));
-    return state == null ? ColumnHistory.ofPositions(table) : state.columnHistory();
+    return state == null ? ColumnHistory.unknown(table) : state.columnHistory();
   }
 
   @Override

@@ -15,13 +15,10 @@ import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.session.ChangeGate;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.spi.source.SortProperty;
 import io.nyala.storage.metastore.MetastoreCatalog;
-import io.nyala.storage.metastore.MetastoreLocks;
-import io.nyala.storage.metastore.TableLock;
 import io.nyala.storage.metastore.client.CatalogChangeTracer;
 import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.MetastoreCall;
@@ -37,10 +34,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -158,58 +153,6 @@ public final class TableEditor {
   }
 
   /**
-   * Stores the columns of a Hive table in {@link ColumnHistory#PROPERTY}, unless the property has
-   * changed since the snapshot. Keeps the user and the time of the table's last change.
-   *
-   * <p>The metastore replaces the whole table, which must undo no other change. A lock keeps Hive
-   * and Nyala out, and a metastore of Hive 4 also compares the time of the last change.
-   *
-   * @throws NyalaException TIMED_OUT at once if the table is being written
-   */
-  public void recordPolicyColumns(TableSnapshot seen, MetastoreLocks locks) {
-    Map<TableName, TableLock> wanted = Map.of(seen.name(), TableLock.EXCLUSIVE_WRITE);
-    String purpose = "policy-columns-" + UUID.randomUUID();
-    CancellationToken cancellation = CancellationToken.checkingThreadInterrupt();
-    long lock =
-        seen.transactionalType() == TransactionalType.NONE
-            ? locks.acquire(wanted, purpose, cancellation, 0)
-            : locks.acquireEvenIfLockingDisabled(wanted, purpose, cancellation, 0);
-    try {
-      storePolicyColumns(seen);
-    } finally {
-      locks.release(lock);
-    }
-  }
-
-  private void storePolicyColumns(TableSnapshot seen) {
-    TableName name = seen.name();
-    String key = ColumnHistory.PROPERTY;
-    catalog.runWithTableUpdateLock(
-        name,
-        () -> {
-          Table table = CatalogEditor.loadOrThrow(catalog, name);
-          Map<String, String> stored = withChanges(table.getParameters(), Map.of());
-          if (stored.containsKey("metadata_location")
-              || !Objects.equals(stored.get(key), seen.parameters().get(key))) {
-            catalog.invalidate(name);
-            return;
-          }
-          table.putToParameters(key, ColumnHistory.listOf(seen.columns()));
-          EnvironmentContext environment = CatalogEditor.keepStatisticsContext();
-          if (stored.containsKey("transient_lastDdlTime")) {
-            environment.putToProperties("expected_parameter_key", "transient_lastDdlTime");
-            environment.putToProperties(
-                "expected_parameter_value", stored.get("transient_lastDdlTime"));
-          }
-          runAlterCall(
-              name,
-              "table. ",
-              ChangeStep.REPEATABLE,
-              MetastoreCall.of(c -> sendAlter(c, name, table, environment)));
-        });
-  }
-
-  /**
    * Adds security tags, the labels of columns that access policies refer to, to the table's current
    * parameters. Tags that other statements added concurrently are kept.
    *
@@ -306,7 +249,9 @@ public final class TableEditor {
     setColumns(name, user, columns, cascade, false);
   }
 
-  /** Sets the columns, and can do {@link #recordPolicyColumns} in the same change. */
+  /**
+   * Sets the columns, and can confirm them in {@link ColumnHistory#PROPERTY} in the same change.
+   */
   public void setColumns(
       TableName name, String user, List<Column> columns, boolean cascade, boolean records) {
     alterTable(

@@ -1,0 +1,181 @@
+package io.nyala.server.access;
+
+import io.nyala.security.ranger.policy.TagMatch;
+import io.nyala.server.access.NameStore.Copy;
+import io.nyala.server.access.NameStore.RecordKey;
+import io.nyala.spi.catalog.SystemDatabase;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.AccessControl;
+import io.nyala.spi.security.PolicyTarget;
+import io.nyala.storage.metastore.CachedTable;
+import io.nyala.storage.metastore.IdentifiedTable;
+import io.nyala.storage.metastore.MetastoreCatalog;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records the tables of new policies before anybody reads them. Once a day, it also records new
+ * tables, and deletes the records of dropped tables. One thread runs it.
+ */
+final class NameSweep implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(NameSweep.class);
+  private static final Duration PAUSE = Duration.ofMinutes(1);
+  private static final Duration WALK_INTERVAL = Duration.ofDays(1);
+
+  private final SeenNames names;
+  private final NameStore store;
+  private final AccessControl policies;
+  private final MetastoreCatalog catalog;
+  private final Clock clock;
+  private Set<PolicyTarget> recordedTargets = Set.of();
+  private OptionalLong recordedVersion = OptionalLong.empty();
+  private Set<RecordKey> missedByLastWalk = Set.of();
+  private Instant nextAttempt = Instant.MIN;
+  private Instant nextLoad = Instant.MIN;
+  private Instant nextWalk;
+
+  NameSweep(
+      SeenNames names,
+      NameStore store,
+      AccessControl policies,
+      MetastoreCatalog catalog,
+      Clock clock) {
+    this.names = names;
+    this.store = store;
+    this.policies = policies;
+    this.catalog = catalog;
+    this.clock = clock;
+    this.nextWalk = clock.instant().plus(WALK_INTERVAL);
+  }
+
+  @Override
+  public void run() {
+    Instant now = clock.instant();
+    if (now.isAfter(nextLoad)) {
+      nextLoad = now.plus(PAUSE);
+      boolean unused = attempt(store::loadNewRecords);
+    }
+    if (now.isAfter(nextAttempt) && !attempt(this::recordNewTargets)) {
+      nextAttempt = clock.instant().plus(PAUSE);
+    }
+    if (now.isAfter(nextWalk)) {
+      nextWalk = now.plus(WALK_INTERVAL);
+      boolean unused = attempt(this::walk);
+    }
+  }
+
+  private static boolean attempt(Runnable step) {
+    try {
+      step.run();
+      return true;
+    } catch (RuntimeException e) {
+      LOG.warn("Cannot record the names of protected tables; trying again later: {}", e.toString());
+      return false;
+    }
+  }
+
+  private void recordNewTargets() {
+    OptionalLong version = OptionalLong.of(policies.policyVersion());
+    if (version.equals(recordedVersion)) {
+      return;
+    }
+    Set<PolicyTarget> all = new HashSet<>(policies.targets());
+    List<PolicyTarget> added =
+        all.stream().filter(each -> !recordedTargets.contains(each)).toList();
+    TargetIndex index = new TargetIndex(added);
+    Set<String> patterns = added.stream().map(PolicyTarget::database).collect(Collectors.toSet());
+    for (String database : added.isEmpty() ? List.<String>of() : catalog.databases()) {
+      if (patterns.stream().anyMatch(pattern -> TagMatch.matchesName(pattern, database))) {
+        try {
+          visit(database, name -> !index.of(name).isEmpty(), this::record);
+        } catch (NyalaException e) {
+          if (!catalog.isReachable()) {
+            throw e;
+          }
+          LOG.warn("Cannot record the protected tables of {}: {}", database, e.getMessage());
+        }
+      }
+    }
+    recordedTargets = all;
+    recordedVersion = version;
+  }
+
+  private void visit(
+      String database, Predicate<TableName> isWanted, Consumer<IdentifiedTable> visitor) {
+    if (SystemDatabase.isSystemDatabase(database)) {
+      return;
+    }
+    Supplier<Stream<TableName>> wanted =
+        () ->
+            catalog.tableNames(database).stream()
+                .map(table -> new TableName(database, table))
+                .filter(isWanted);
+    if (catalog.router().isInMetastore(new TableName(database, ""))) {
+      catalog.watch().forEach(database, wanted.get().map(TableName::table).toList(), visitor);
+    } else if (catalog.externalCatalogs().containsDatabase(database)) {
+      wanted
+          .get()
+          .forEach(
+              name -> catalog.cachedTable(name).map(CachedTable::identified).ifPresent(visitor));
+    }
+  }
+
+  private void record(IdentifiedTable identified) {
+    if (names.targets().isLookup(identified.table().name())) {
+      recordLookup(identified, new HashSet<>());
+    } else if (names.targets().concerns(identified.table())) {
+      names.record(identified, false);
+    }
+  }
+
+  private void recordLookup(IdentifiedTable identified, Set<TableName> visited) {
+    TableSnapshot table = identified.table();
+    if (visited.add(table.name())) {
+      names.record(identified, true);
+      for (PolicyTarget source :
+          PolicyTarget.lookupsIn(table.viewText().orElse(""), table.name().database())) {
+        catalog
+            .cachedTable(new TableName(source.database(), source.table()))
+            .ifPresent(found -> recordLookup(found.identified(), visited));
+      }
+    }
+  }
+
+  /** Deletes a record only if two walks miss its table, because a rename can hide it from one. */
+  private void walk() {
+    Set<RecordKey> missed =
+        store.allCopies().stream()
+            .map(Copy::key)
+            .filter(key -> !key.origin().startsWith(SeenNames.FOREIGN_ORIGIN))
+            .collect(Collectors.toCollection(HashSet::new));
+    if (missed.isEmpty() && recordedTargets.isEmpty()) {
+      return;
+    }
+    for (String database : catalog.metastoreDatabases()) {
+      visit(
+          database,
+          name -> true,
+          table -> {
+            store.copiesOf(names.keyOf(table)).forEach(entry -> missed.remove(entry.key()));
+            missed.remove(SeenNames.keyOfView(table.table().name()));
+            record(table);
+          });
+    }
+    missed.stream().filter(missedByLastWalk::contains).forEach(store::delete);
+    missedByLastWalk = missed;
+  }
+}

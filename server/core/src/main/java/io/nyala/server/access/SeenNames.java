@@ -1,0 +1,375 @@
+package io.nyala.server.access;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.nyala.engine.cluster.StoreUnavailableException;
+import io.nyala.engine.cluster.VersionedRecords;
+import io.nyala.planner.context.ViewAuthors;
+import io.nyala.server.access.NameRecord.Baseline;
+import io.nyala.server.access.NameRecord.Trail;
+import io.nyala.server.access.NameStore.Copy;
+import io.nyala.server.access.NameStore.RecordKey;
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.ColumnHistory;
+import io.nyala.spi.catalog.TableCapability;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.security.AccessControl;
+import io.nyala.storage.metastore.CachedTable;
+import io.nyala.storage.metastore.IdentifiedTable;
+import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.metastore.client.CatalogOverlay;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Remembers the names and columns of the tables on which policies depend, so that queries notice
+ * the renames of other engines. A record follows a change only if all rules have followed it, or a
+ * user confirms it. Never changes the metastore. Thread-safe; blocks on the shared store.
+ */
+public final class SeenNames {
+  private static final Logger LOG = LoggerFactory.getLogger(SeenNames.class);
+  private static final int MAX_WRITE_ATTEMPTS = 5;
+
+  /** Begins the origin of a table outside the metastore. */
+  static final String FOREIGN_ORIGIN = "x";
+
+  /**
+   * How a table differs from its records.
+   *
+   * @param record the table's record; what it would be, if the table needs none
+   * @param isSettled whether the policies are known to suit the present columns
+   * @param formerTables the former names of the table, with the renames of columns since then
+   * @param isStored false if the table needs a record that could not be read or written
+   */
+  record Comparison(
+      NameRecord record,
+      ColumnHistory history,
+      boolean isSettled,
+      Map<TableName, ColumnHistory> formerTables,
+      boolean isStored) {}
+
+  /**
+   * A table to compare.
+   *
+   * @param ofFormat the history that the table's format keeps
+   * @param isLookup whether a subquery of a rule reads the table
+   */
+  private record Sighting(
+      RecordKey key, TableSnapshot table, ColumnHistory ofFormat, boolean isLookup) {
+    ColumnHistory since(String columns) {
+      return ColumnRenames.historySince(columns, table, ofFormat);
+    }
+  }
+
+  private record Question(
+      RecordKey key,
+      long snapshotId,
+      List<Column> columns,
+      ColumnHistory ofFormat,
+      boolean isLookup,
+      long policyVersion) {}
+
+  private final AccessControl policies;
+  private final MetastoreCatalog catalog;
+  private final NameStore store = new NameStore();
+  private final Cache<Long, TargetIndex> indexes = Caffeine.newBuilder().maximumSize(2).build();
+  private final Cache<Question, Comparison> answers =
+      Caffeine.newBuilder().maximumSize(10_000).expireAfterWrite(Duration.ofMinutes(1)).build();
+
+  /** Keeps the records in memory, until {@link #share} is called. */
+  public SeenNames(AccessControl policies, MetastoreCatalog catalog) {
+    this.policies = policies;
+    this.catalog = catalog;
+  }
+
+  /**
+   * Keeps the records in the coordinators' store, and learns from the metastore's events. Call this
+   * method before the first statement.
+   *
+   * @return the task that records tables which nobody reads; run it every few seconds
+   */
+  public Runnable share(VersionedRecords records, Clock clock) {
+    store.share(records);
+    catalog.watch().setListener(this::onChange);
+    return new NameSweep(this, store, policies, catalog, clock);
+  }
+
+  MetastoreCatalog catalog() {
+    return catalog;
+  }
+
+  TargetIndex targets() {
+    return indexes.get(policies.policyVersion(), version -> new TargetIndex(policies.targets()));
+  }
+
+  /** Returns the key that survives a rename. A REST catalog keeps a renamed table's location. */
+  RecordKey keyOf(IdentifiedTable identified) {
+    TableSnapshot table = identified.table();
+    if (catalog.router().isInMetastore(table.name())) {
+      return new RecordKey(
+          Integer.toUnsignedString(identified.createTime()),
+          Math.max(0, identified.id()),
+          table.name());
+    }
+    String place = table.has(TableCapability.FILES) ? table.location() : table.name().toString();
+    return new RecordKey(FOREIGN_ORIGIN + NameRecord.hash(place), 0, table.name());
+  }
+
+  /** Returns the key of a view's columns. Spark defines a view again by dropping it first. */
+  static RecordKey keyOfView(TableName name) {
+    return new RecordKey("v" + NameRecord.hash(name.toString()), 0, name);
+  }
+
+  /** Compares a table with its records, and brings them up to date. */
+  Comparison compare(IdentifiedTable identified, ColumnHistory ofFormat, boolean isLookup) {
+    TableSnapshot table = identified.table();
+    Comparison own = cached(new Sighting(keyOf(identified), table, ofFormat, isLookup));
+    if (!table.isView()) {
+      return own;
+    }
+    Comparison named = cached(new Sighting(keyOfView(table.name()), table, ofFormat, isLookup));
+    return new Comparison(
+        named.record(),
+        named.history(),
+        named.isSettled(),
+        own.formerTables(),
+        own.isStored() && named.isStored());
+  }
+
+  private Comparison cached(Sighting seen) {
+    Question question =
+        new Question(
+            seen.key(),
+            seen.table().snapshotId(),
+            seen.table().columns(),
+            seen.ofFormat(),
+            seen.isLookup(),
+            policies.policyVersion());
+    Comparison answer = answers.getIfPresent(question);
+    if (answer == null) {
+      answer = compareWithStore(seen);
+      if (answer.isStored() && question.snapshotId() > 0 && !CatalogOverlay.isActive()) {
+        answers.put(question, answer);
+      }
+    }
+    return answer;
+  }
+
+  private Comparison compareWithStore(Sighting seen) {
+    try {
+      for (int attempt = 0; attempt < MAX_WRITE_ATTEMPTS; attempt++) {
+        store.refresh(seen.key());
+        Comparison result = compareWithCopies(seen, true);
+        if (result.isStored()) {
+          return result;
+        }
+      }
+    } catch (StoreUnavailableException e) {
+      LOG.warn("Cannot reach the record of {}: {}", seen.key().name(), e.getMessage());
+    }
+    return compareWithCopies(seen, false);
+  }
+
+  private Comparison compareWithCopies(Sighting seen, boolean mayWrite) {
+    TableSnapshot table = seen.table();
+    List<Copy> entries =
+        store.copiesOf(seen.key()).stream().filter(entry -> belongsTo(entry, seen)).toList();
+    Optional<Copy> own = ownEntry(entries, seen.key());
+    Optional<NameRecord> latest =
+        entries.stream().map(Copy::content).max(Comparator.comparingLong(NameRecord::sequence));
+    Set<String> cleared =
+        new HashSet<>(latest.map(each -> each.trail().clearedNames()).orElse(Set.of()));
+    Map<TableName, ColumnHistory> formerTables = new HashMap<>();
+    for (Copy entry : entries) {
+      TableName former = entry.key().name();
+      if (seen.ofFormat().confirmsName(table)) {
+        cleared.add(former.toString());
+      } else if (!former.equals(table.name()) && !cleared.contains(former.toString())) {
+        formerTables.put(former, seen.since(entry.content().baseline().columns()));
+      }
+    }
+    cleared.remove(table.name().toString());
+    Trail trail =
+        Trail.of(table, own.map(entry -> entry.content().trail().successor()).orElse(""), cleared);
+    String columns = ColumnHistory.listOf(table.columns());
+    NameRecord record =
+        follow(
+            latest.orElse(
+                new NameRecord(0, new Baseline(columns, false, Map.of()), List.of(), "", trail)),
+            seen,
+            trail);
+    boolean isStored =
+        own.map(entry -> entry.content().equals(record))
+                .orElseGet(
+                    () -> entries.isEmpty() && !seen.isLookup() && !targets().concerns(table))
+            || CatalogOverlay.isActive()
+            || (mayWrite && store.put(seen.key(), own, record.next(trail)));
+    Baseline baseline = record.baseline();
+    boolean isSettled =
+        isConfirmed(record, seen)
+            || (baseline.checked()
+                && baseline.columns().equals(columns)
+                && (table.isView() || ColumnRenames.readsByPosition(table)));
+    return new Comparison(
+        record, seen.since(baseline.columns()), isSettled, formerTables, isStored);
+  }
+
+  private static Optional<Copy> ownEntry(List<Copy> entries, RecordKey key) {
+    return entries.stream()
+        .filter(entry -> entry.key().name().equals(key.name()))
+        .max(Comparator.comparingLong(entry -> entry.key().id()));
+  }
+
+  /** Without ids, a table takes over the records of similar tables that have left their names. */
+  private boolean belongsTo(Copy entry, Sighting seen) {
+    RecordKey key = entry.key();
+    return key.name().equals(seen.key().name())
+        || (key.id() != 0 && key.id() == seen.key().id())
+        || entry.content().trail().successor().equals(seen.key().name().toString())
+        || (entry.content().resembles(seen.table())
+            && catalog
+                .cachedTable(key.name())
+                .map(CachedTable::identified)
+                .filter(
+                    holder ->
+                        keyOf(holder).mayBeSameTable(key)
+                            && entry.content().resembles(holder.table()))
+                .isEmpty());
+  }
+
+  private static boolean isConfirmed(NameRecord record, Sighting seen) {
+    ColumnHistory history = seen.since(record.baseline().columns());
+    return history.confirms(seen.table())
+        && !history.confirmedColumns().equals(record.spentConfirmation());
+  }
+
+  /** Returns a record with those changes of the table that the policies have followed. */
+  private NameRecord follow(NameRecord record, Sighting seen, Trail trail) {
+    TableSnapshot table = seen.table();
+    String columns = ColumnHistory.listOf(table.columns());
+    Baseline baseline = record.baseline();
+    ColumnHistory history = seen.since(baseline.columns());
+    boolean isConfirmed = isConfirmed(record, seen);
+    boolean isUnchanged = baseline.columns().equals(columns);
+    boolean hasHistory = !history.knownNames().isEmpty();
+    // The author of a view of Nyala has passed the checks of ALTER VIEW.
+    boolean isChecked =
+        isConfirmed
+            || (isUnchanged && baseline.checked())
+            || (table.isView() && !ViewAuthors.of(table, policies).isEmpty())
+            || (targets().of(table.name()).isEmpty() && !targets().concerns(table))
+            || ((isUnchanged || (hasHistory && baseline.widenedNames(history).isEmpty()))
+                && ColumnRenames.haveRulesFollowed(policies, table, history));
+    List<String> lookupColumns = new ArrayList<>(isConfirmed ? List.of() : record.lookupColumns());
+    if (!lookupColumns.contains(columns)
+        && (seen.isLookup()
+            || !record.lookupColumns().isEmpty()
+            || targets().isLookup(table.name()))) {
+      lookupColumns.removeIf(earlier -> columns.startsWith(earlier + ","));
+      lookupColumns.add(columns);
+    }
+    boolean isSpent =
+        !isConfirmed
+            && ((isChecked && hasHistory)
+                || history.confirmedColumns().equals(record.spentConfirmation()));
+    return new NameRecord(
+        record.sequence(),
+        isChecked || isUnchanged
+            ? new Baseline(columns, isChecked, targets().columnGrants(table.name()))
+            : baseline,
+        lookupColumns,
+        isSpent ? history.confirmedColumns() : "",
+        trail);
+  }
+
+  /** Records a table that has no record yet. Its definition may be out of date. */
+  void recordIfNew(IdentifiedTable identified, boolean isLookup) {
+    TableSnapshot table = identified.table();
+    if (isLookup || targets().concerns(table)) {
+      RecordKey key = keyOf(identified);
+      store.refresh(key);
+      if (ownEntry(store.copiesOf(key), key).isEmpty()) {
+        record(identified, isLookup);
+        answers.invalidateAll();
+      }
+    }
+  }
+
+  /**
+   * Records a table's present definition. Throws {@link StoreUnavailableException} in an outage.
+   */
+  void record(IdentifiedTable identified, boolean isLookup) {
+    if (!compare(identified, ColumnHistory.unknown(identified.table()), isLookup).isStored()) {
+      store.requireReachable(); // One damaged or oversized record must not hold up other tables.
+    }
+  }
+
+  /** Implements {@link IdentifiedTable.Listener}. */
+  public void onChange(IdentifiedTable before, Optional<TableName> name) {
+    RecordKey key = keyOf(before);
+    if (name.isEmpty()) {
+      store.copiesOf(key).stream()
+          .map(Copy::key)
+          .filter(
+              each -> each.name().equals(key.name()) || (key.id() != 0 && each.id() == key.id()))
+          .forEach(store::delete);
+      return;
+    }
+    recordIfNew(before, false);
+    Optional<Copy> own = ownEntry(store.copiesOf(key), key);
+    if (key.id() == 0 && own.isPresent() && !name.get().equals(key.name())) {
+      NameRecord old = own.get().content();
+      Trail trail = Trail.of(before.table(), name.get().toString(), old.trail().clearedNames());
+      // The sequence stays, because the record of the new name can exist already.
+      boolean unused =
+          store.put(
+              key,
+              own,
+              new NameRecord(
+                  old.sequence(),
+                  old.baseline(),
+                  old.lookupColumns(),
+                  old.spentConfirmation(),
+                  trail));
+      answers.invalidateAll();
+    }
+  }
+
+  /** Notes a rename that Nyala has checked, after which the old name's policies do not count. */
+  void acceptRename(IdentifiedTable before, TableName target) {
+    RecordKey from = keyOf(before);
+    RecordKey to = new RecordKey(from.origin(), from.id(), target);
+    try {
+      for (int attempt = 0; attempt < MAX_WRITE_ATTEMPTS; attempt++) {
+        Optional<Copy> old = ownEntry(store.copiesOf(from), from);
+        if (old.isEmpty()) {
+          return;
+        }
+        Set<String> cleared = new HashSet<>(old.get().content().trail().clearedNames());
+        cleared.add(from.name().toString());
+        cleared.remove(target.toString());
+        if (store.put(
+            to,
+            ownEntry(store.copiesOf(to), to),
+            old.get().content().next(Trail.of(before.table(), "", cleared)))) {
+          answers.invalidateAll();
+          return;
+        }
+        store.refresh(to);
+      }
+    } catch (StoreUnavailableException e) {
+      LOG.warn("The rename of {} counts as another engine's: {}", from.name(), e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package io.nyala.storage.metastore;
+
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.storage.metastore.model.MetastoreObjects;
+import java.util.Optional;
+import org.apache.hadoop.hive.metastore.api.Table;
+
+/**
+ * A table with the values that no rename changes.
+ *
+ * @param createTime in seconds since 1970
+ * @param id 0 in Hive 3.1, whose tables have no ids
+ */
+public record IdentifiedTable(TableSnapshot table, int createTime, long id) {
+  /** Receives the metastore's events about tables, on the thread that polls them. */
+  public interface Listener {
+    /**
+     * Reports a table that was dropped, renamed or given other columns.
+     *
+     * @param name the name after the change; empty after a drop
+     */
+    void onChange(IdentifiedTable before, Optional<TableName> name);
+  }
+
+  /** Takes the columns as the metastore has them, without reading a schema file or log. */
+  static IdentifiedTable of(Table stored, TableClassifier classifier) {
+    return new IdentifiedTable(
+        classifier.classify(MetastoreObjects.table(stored, 0)),
+        stored.getCreateTime(),
+        stored.getId());
+  }
+}

@@ -1,0 +1,68 @@
+package io.nyala.storage.metastore;
+
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.storage.metastore.client.MetastoreClient;
+import io.nyala.storage.metastore.location.LocationLoader;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.hadoop.hive.metastore.api.NotificationEvent;
+import org.apache.hadoop.hive.metastore.api.Table;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Shows tables that no statement has asked for: from events, and in bulk. Thread-safe. */
+public final class TableWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(TableWatch.class);
+  private static final int TABLES_PER_CALL = 100;
+
+  private final MetastoreClient client;
+  private final TableClassifier classifier;
+  private volatile IdentifiedTable.Listener listener = (before, name) -> {};
+
+  TableWatch(MetastoreClient client, TableClassifier classifier) {
+    this.client = client;
+    this.classifier = classifier;
+  }
+
+  public void setListener(IdentifiedTable.Listener listener) {
+    this.listener = listener;
+  }
+
+  /** Passes an event to the listener. A failure is logged, so that later events are still read. */
+  void apply(NotificationEvent event) {
+    try {
+      if (event.getEventType().equals("DROP_TABLE")) {
+        EventMessages.tableIn(event, "tableObjJson")
+            .ifPresent(
+                before ->
+                    listener.onChange(IdentifiedTable.of(before, classifier), Optional.empty()));
+      } else if (event.getEventType().equals("ALTER_TABLE")) {
+        EventMessages.tableIn(event, "tableObjBeforeJson")
+            .ifPresent(
+                before ->
+                    EventMessages.resultingTable(event).ifPresent(after -> compare(before, after)));
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("Cannot look for a rename in event {}", event.getEventId(), e);
+    }
+  }
+
+  private void compare(Table before, Table after) {
+    IdentifiedTable old = IdentifiedTable.of(before, classifier);
+    TableSnapshot changed = IdentifiedTable.of(after, classifier).table();
+    if (!old.table().name().equals(changed.name())
+        || !old.table().columns().equals(changed.columns())) {
+      listener.onChange(old, Optional.of(changed.name()));
+    }
+  }
+
+  /** Visits those of the named tables that the metastore has. Displaces no cached table. */
+  public void forEach(String database, List<String> names, Consumer<IdentifiedTable> visitor) {
+    for (int from = 0; from < names.size(); from += TABLES_PER_CALL) {
+      new LocationLoader(client)
+          .loadTables(database, names.subList(from, Math.min(names.size(), from + TABLES_PER_CALL)))
+          .forEach(table -> visitor.accept(IdentifiedTable.of(table, classifier)));
+    }
+  }
+}
