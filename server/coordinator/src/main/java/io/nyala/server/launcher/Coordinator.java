@@ -53,6 +53,7 @@ import io.nyala.server.operation.OperationLimits;
 import io.nyala.server.operation.OperationService;
 import io.nyala.server.operation.ShutdownNotice;
 import io.nyala.server.operation.SlowClientMonitor;
+import io.nyala.server.provisioning.SharedPolicyWrites;
 import io.nyala.server.query.QueryDriver;
 import io.nyala.server.remote.RemoteStatements;
 import io.nyala.server.replay.PlannerWarmUp;
@@ -316,6 +317,12 @@ public final class Coordinator implements AutoCloseable {
                 new ZooKeeperRecords(execution.zooKeeper(), "storage"),
                 monitoringAccess::isAdministrator,
                 clock));
+    runPeriodically(
+        "nyala-policy-recovery",
+        0,
+        10_000,
+        SharedPolicyWrites.attach(
+            new ZooKeeperRecords(execution.zooKeeper(), "policies"), policies.privilegeStore()));
     AtomicReference<RunningQueries> runningQueries = new AtomicReference<>();
     CatalogStatements catalogStatements =
         new CatalogStatements(
