@@ -8,6 +8,7 @@ import io.nyala.security.ranger.client.PolicyAdminClient;
 import io.nyala.security.ranger.client.PolicyWriteJournal;
 import io.nyala.security.ranger.client.PublicApiClient;
 import io.nyala.security.ranger.client.RangerRefusals;
+import io.nyala.security.ranger.policy.DelegatedAdministration;
 import io.nyala.security.ranger.policy.TagMatch;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -61,6 +62,8 @@ public final class PrivilegeStore {
   /** Name of the Ranger service, which is the named set of policies that Nyala enforces. */
   private final String serviceName;
 
+  private final PolicySubqueryRules users;
+
   /**
    * @param refreshPolicies downloads the policies, so that a change takes effect immediately
    */
@@ -77,6 +80,7 @@ public final class PrivilegeStore {
     this.adminClient = adminClient;
     this.policies = policies;
     this.serviceName = serviceName;
+    this.users = subqueryRules;
   }
 
   /** Returns a store on the same policies whose requests do not wait for a server that is down. */
@@ -91,7 +95,8 @@ public final class PrivilegeStore {
   }
 
   /** Returns a client that reads and writes whole policies and roles with the rights of a user. */
-  public PublicApiClient actingAs(UserIdentity user) {
+  public PublicApiClient actingAs(UserIdentity caller) {
+    UserIdentity user = asGrantor(caller);
     return isRangerAdmin()
         ? rangerClient(user, new RangerAdminRules(this, audit, user))
         : new PublicApiClient(adminClient, user, serviceName, refreshPolicies);
@@ -462,13 +467,19 @@ public final class PrivilegeStore {
             object instanceof InDatabase member ? List.of(member.database()) : List.of()));
   }
 
+  private UserIdentity asGrantor(UserIdentity user) {
+    return users.hasUnknownGroups(user)
+        ? user.withGroups(DelegatedAdministration.UNKNOWN_GROUPS)
+        : user;
+  }
+
   private void send(
       AccessContext context,
       PrivilegeChange change,
       SecurableObject object,
       Set<String> types,
       boolean isLast) {
-    UserIdentity user = context.identity();
+    UserIdentity user = asGrantor(context.identity());
     GrantRevokeRequest request =
         privilegeRequest(user, object, types, change.grantees(), change.withGrantOption());
     String path =

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.nyala.security.admin.rights.PolicyGrants;
 import io.nyala.security.admin.rights.RoleGrants;
 import io.nyala.security.admin.store.PolicyStore;
+import io.nyala.security.ranger.policy.DelegatedAdministration;
 import io.nyala.security.ranger.policy.LeavingMembers;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.TagMatch;
@@ -411,5 +412,20 @@ class PolicyGrantsTest {
     grants.grant(SERVICE, request("ben", "select", orders), "root");
     assertThat(admin.policies().findByName(SERVICE, null, "grants on table sales.orders (2)"))
         .isPresent();
+  }
+
+  @Test
+  void aGrantorWithUnknownGroupsHandsOnNothingThatAGroupIsDenied() {
+    policy(
+        0,
+        STAFF_COLUMNS,
+        "'policyItems': [{'users': ['carl'], 'delegateAdmin': true, %s}], 'denyPolicyItems': [{'groups': ['interns'], %1$s}]"
+            .formatted(SELECT));
+    GrantRevokeRequest request =
+        request("ben", "select", Map.of("database", "hr", "table", "staff", "column", "*"));
+    request.setGrantorGroups(Set.of());
+    assertThat(grants.mayGrant(SERVICE, request, "carl")).isTrue();
+    request.setGrantorGroups(DelegatedAdministration.UNKNOWN_GROUPS);
+    assertThat(grants.mayGrant(SERVICE, request, "carl")).isFalse();
   }
 }

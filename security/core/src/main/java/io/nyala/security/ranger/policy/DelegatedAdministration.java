@@ -40,6 +40,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DelegatedAdministration {
   /**
+   * Stands for the groups of a user whose lookup may have failed. Any group's restriction counts.
+   */
+  public static final Set<String> UNKNOWN_GROUPS = Set.of("(unknown)");
+
+  /**
    * Placeholders that a policy can use instead of a user name. The two placeholders stand for the
    * current user and for the owner of the resource. The policy admin does not know who owns a
    * resource, so either placeholder might mean any user.
@@ -115,12 +120,16 @@ public final class DelegatedAdministration {
      * restrict access.
      */
     boolean mightBeCoveredBy(RangerPolicyItem item) {
-      return (isCoveredBy(item) || item.getUsers().stream().anyMatch(USER_PLACEHOLDERS::contains))
+      boolean namesGroups = !item.getGroups().isEmpty() || !item.getRoles().isEmpty();
+      return (isCoveredBy(item)
+              || (namesGroups && groups.equals(UNKNOWN_GROUPS))
+              || item.getUsers().stream().anyMatch(USER_PLACEHOLDERS::contains))
           && mightMeet(item.getConditions());
     }
 
     boolean mightMeet(List<RangerPolicyItemCondition> conditions) {
-      return PolicyConditions.mayHoldFor(conditions, user, groups, roles);
+      return groups.equals(UNKNOWN_GROUPS)
+          || PolicyConditions.mayHoldFor(conditions, user, groups, roles);
     }
   }
 

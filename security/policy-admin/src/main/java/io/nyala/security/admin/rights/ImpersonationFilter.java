@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.nyala.security.admin.store.PolicyAdminException;
 import io.nyala.security.kerberos.GroupProvider;
 import io.nyala.security.ranger.client.PolicyAdminClient;
+import io.nyala.security.ranger.policy.DelegatedAdministration;
 import io.nyala.security.ranger.policy.PolicyJson;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -45,7 +46,10 @@ public final class ImpersonationFilter implements Filter {
   static Set<String> groupsOfCaller(HttpServletRequest request, GroupProvider provider) {
     String sent = request.getHeader(PolicyAdminClient.GROUPS_HEADER);
     if (sent == null || !isImpersonated(request)) {
-      return provider.groupsOf(CallerAuthorization.authenticatedUser(request));
+      Set<String> groups = provider.groupsOf(CallerAuthorization.authenticatedUser(request));
+      return groups.isEmpty() && provider.hidesFailures()
+          ? DelegatedAdministration.UNKNOWN_GROUPS
+          : groups;
     }
     return Arrays.stream(sent.split(",", -1))
         .filter(group -> !group.isEmpty())
