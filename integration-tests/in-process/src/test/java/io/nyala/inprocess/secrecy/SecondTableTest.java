@@ -3,17 +3,25 @@ package io.nyala.inprocess.secrecy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.planner.testing.TestAccessControl;
+import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.RawLocalFileSystem;
+import org.apache.hadoop.fs.permission.FsAction;
+import org.apache.hadoop.fs.permission.FsPermission;
+import org.apache.hadoop.security.UserGroupInformation;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Neither another table on the same files, nor a drop, nor a schema file bypasses a policy. */
 final class SecondTableTest {
@@ -151,10 +159,31 @@ final class SecondTableTest {
         "wes", create("sales.same", "c"), create("sales.above", "d"), "select s from sales.above");
     fill("vault.secret3", "d/inner");
     assertRefused("wes", "select s from sales.above", SHARED);
-    fill("vault.secret4", "c");
+    String insert = "insert into vault.secret4 values (1, 'xyzzy')";
+    lab.run("admin", create("vault.secret4", "c"));
+    assertThat(lab.ask("admin", insert).error())
+        .contains("would show its rows")
+        .doesNotContain("same");
     mask("vault.secret4");
+    lab.run("admin", insert);
     assertRefused("wes", "select s from sales.same", SHARED);
     assertRefused("sam", "select s from sales.same", SHARED);
+    assertRefused("eve", "select s from sales.same", SHARED);
+  }
+
+  @Test
+  void aRenameDoesNotOpenAWaitingTable() {
+    lab.run("admin", "create database late" + at("late"));
+    lab.run("wes", create("sales.waits", "late/secret"), create("sales.encloses", "late"));
+    lab.run(
+        "admin",
+        "create external table late.secret" + COLUMNS,
+        "insert into late.secret values (1, 'xyzzy')");
+    assertRefused("wes", "select s from sales.waits", SHARED);
+    String rename = "alter table late.secret rename to late.secret_old";
+    assertThat(lab.ask("admin", rename).error()).contains("would show its rows");
+    lab.run("admin", "drop table sales.waits", rename);
+    assertRefused("wes", "select s from sales.encloses", SHARED);
   }
 
   @Test
@@ -269,6 +298,71 @@ final class SecondTableTest {
       assertThat(reader.ask("select s from usual").error()).isEmpty();
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--rw-"));
       assertThat(reader.ask("select s from usual").error()).contains("Avro schema file");
+    }
+  }
+
+  /**
+   * Shows modes that let only the owner write, but grants a file to the user after whom it is
+   * named.
+   */
+  public static final class FilesWithPlugIn extends LocalFiles {
+    @Override
+    public URI getUri() {
+      return URI.create("plugged:///");
+    }
+
+    @Override
+    public FileStatus getFileStatus(org.apache.hadoop.fs.Path path) throws IOException {
+      FileStatus real = super.getFileStatus(path);
+      return new FileStatus(
+          real.getLen(),
+          real.isDirectory(),
+          1,
+          real.getBlockSize(),
+          real.getModificationTime(),
+          0,
+          new FsPermission("755"),
+          "admin",
+          "",
+          real.getPath());
+    }
+
+    @Override
+    public void access(org.apache.hadoop.fs.Path path, FsAction mode) throws IOException {
+      if (!path.getName().startsWith(UserGroupInformation.getCurrentUser().getShortUserName())) {
+        super.access(path, mode);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDefaultCountsUnlessTheNameNodeDeniesWrites(boolean impersonates, @TempDir Path root)
+      throws Exception {
+    Path file = root.resolve("bob.avsc");
+    writeSchema(file, "'string','default':'EU'", "'string'");
+    Map<String, String> settings =
+        Map.of(
+            "fs.defaultFS",
+            "plugged:///",
+            "fs.plugged.impl",
+            FilesWithPlugIn.class.getName(),
+            "hive.server2.enable.doAs",
+            String.valueOf(impersonates));
+    try (LocalServer server = LocalServer.withSettings(root, settings)) {
+      TestAccessControl policies = new TestAccessControl();
+      Stream.of("ann", "bob")
+          .forEach(
+              user ->
+                  policies.allow(user, "default/t").rowFilter(user, "default.t", "region = 'EU'"));
+      String create =
+          "create external table t stored as avro location '%s/t' tblproperties ('avro.schema.url' = '%s')";
+      assertThat(server.client("admin", policies).ask(create.formatted(root, file)).error())
+          .isEmpty();
+      String refusal = server.client("bob", policies).ask("select s from t").error();
+      assertThat(refusal).contains("Avro schema file");
+      assertThat(server.client("ann", policies).ask("select s from t").error())
+          .isEqualTo(impersonates ? "" : refusal.replace("bob", "ann"));
     }
   }
 

@@ -70,11 +70,27 @@ record SecondTableRule(AccessControl policies, TableSnapshot table) {
     }
     // Without a mark, a missing grant alone says nothing: the other table can be the second one,
     // and other engines store owners that no policy names.
-    return (isRestricted || sharer.claim() != Claim.NONE)
-        && Stream.of(table.owner(), table.parameters().getOrDefault("last_modified_by", ""))
-            .distinct()
-            .flatMap(name -> contextOf(name, reader).stream())
-            .anyMatch(user -> cannotLend(user, other));
+    boolean needsGrant = isRestricted || sharer.claim() != Claim.NONE;
+    return keepers(reader).anyMatch(user -> cannotLend(user, other, needsGrant));
+  }
+
+  /**
+   * Returns whether a user who keeps this table would get rows of a later table that no policy
+   * grants.
+   */
+  boolean isWaitingFor(TableSnapshot later, AccessContext statement) {
+    return keepers(statement)
+        .anyMatch(
+            user ->
+                policies.isVisible(user, objectOf(table))
+                    && !sightOf(user, later).isFull()
+                    && !isRestricted(user, later, sightOf(user, later)));
+  }
+
+  private Stream<AccessContext> keepers(AccessContext statement) {
+    return Stream.of(table.owner(), table.parameters().getOrDefault("last_modified_by", ""))
+        .distinct()
+        .flatMap(name -> contextOf(name, statement).stream());
   }
 
   /**
@@ -98,10 +114,11 @@ record SecondTableRule(AccessControl policies, TableSnapshot table) {
     return contextOf(name, reader).filter(user -> sightOf(user, other).isFull()).isEmpty();
   }
 
-  private boolean cannotLend(AccessContext user, TableSnapshot other) {
+  private boolean cannotLend(AccessContext user, TableSnapshot other, boolean needsGrant) {
     Sight sight = sightOf(user, other);
     return !sight.isFull()
-        && (isRestricted(user, other, sight) || policies.isVisible(user, objectOf(table)));
+        && (isRestricted(user, other, sight)
+            || (needsGrant && policies.isVisible(user, objectOf(table))));
   }
 
   /**

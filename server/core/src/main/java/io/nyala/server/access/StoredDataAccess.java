@@ -22,6 +22,7 @@ import io.nyala.storage.metastore.CachedTable;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.SharedData;
 import io.nyala.storage.metastore.SharedData.Sharer;
+import io.nyala.storage.metastore.model.SharingMark;
 import io.nyala.storage.service.FileServices;
 import java.util.Collection;
 import java.util.List;
@@ -29,8 +30,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.hadoop.fs.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Wraps the {@link AccessControl} of one statement, and {@linkplain TablePolicy#withRefusal
@@ -39,6 +43,9 @@ import org.apache.hadoop.fs.Path;
  * the first question about a table uses the statement's snapshot, so other threads may repeat it.
  */
 public final class StoredDataAccess implements AccessControlWrapper {
+  private static final Logger LOG = LoggerFactory.getLogger(StoredDataAccess.class);
+  private static final String WAITING_REASON =
+      "another table on its directory would show its rows to a user who may not read them. Move the rows to another location, or have that table dropped or its owner granted SELECT; the coordinator's log names it";
   private static final String PATH_REASON =
       "its property 'path' leads to a directory on which neither this user nor the table's owner has rights. Grant one of them READ on that URI, or create the table again with LOCATION";
 
@@ -67,7 +74,8 @@ public final class StoredDataAccess implements AccessControlWrapper {
 
   // A statement asks for UPDATE and for its target's policy in either order.
   private final Set<TableName> written = ConcurrentHashMap.newKeySet();
-  private final Map<TableName, Predicate<AccessContext>> refusedWriters = new ConcurrentHashMap<>();
+  private final Map<TableName, Function<AccessContext, Optional<String>>> refusedWriters =
+      new ConcurrentHashMap<>();
 
   public StoredDataAccess(AccessControl delegate, CatalogSnapshot snapshot, Lookups lookups) {
     this.delegate = delegate;
@@ -109,9 +117,7 @@ public final class StoredDataAccess implements AccessControlWrapper {
     Optional<SchemaFileRule> schemaFile =
         SchemaFileRule.of(table, snapshot, lookups.catalog(), lookups.files());
     if (!sharers.isEmpty()) {
-      refusedWriters.put(
-          table.name(),
-          user -> sharers.stream().anyMatch(sharer -> secondTable.refusesWrite(user, sharer)));
+      refusedWriters.put(table.name(), user -> objectionToWrite(secondTable, sharers, user));
       if (written.contains(table.name())) {
         requireWritable(statement, table.name());
       }
@@ -209,13 +215,82 @@ public final class StoredDataAccess implements AccessControlWrapper {
   }
 
   private void requireWritable(AccessContext user, TableName table) {
-    if (refusedWriters.getOrDefault(table, any -> false).test(user)) {
-      throw HiveErrors.accessDenied(
-          user.identity().user(),
-          "may not change ["
-              + table.table()
-              + "]: it shares data with another table, on which this needs UPDATE");
+    Optional<String> reason =
+        refusedWriters.getOrDefault(table, any -> Optional.empty()).apply(user);
+    if (reason.isPresent()) {
+      throw changeError(user, table, reason.get());
     }
+  }
+
+  private static NyalaException changeError(AccessContext user, TableName table, String reason) {
+    return HiveErrors.accessDenied(
+        user.identity().user(), "may not change [" + table.table() + "]: " + reason);
+  }
+
+  private Optional<String> objectionToWrite(
+      SecondTableRule rule, List<Sharer> sharers, AccessContext user) {
+    if (sharers.stream().anyMatch(sharer -> rule.refusesWrite(user, sharer))) {
+      return Optional.of("it shares data with another table, on which this needs UPDATE");
+    }
+    // Files that are clearly the other table's were shared knowingly.
+    return sharers.stream()
+        .filter(
+            sharer ->
+                sharer.claim() == SharedData.Claim.NONE
+                    && rankOf(sharer.table()) < rankOf(rule.table()))
+        .filter(sharer -> isWaiting(sharer.table(), rule.table(), SharedData.Claim.NONE, user))
+        .findAny()
+        .map(sharer -> WAITING_REASON);
+  }
+
+  /**
+   * Refuses to rename a table if only its name, by giving it its directory, closes a second table.
+   *
+   * @param access the statement's chain of wrappers
+   */
+  public static void requireRenamable(AccessControl access, AccessContext user, TableName name) {
+    if (access instanceof StoredDataAccess stored) {
+      if (stored
+          .snapshot
+          .table(name)
+          .filter(table -> stored.needsItsName(table, user))
+          .isPresent()) {
+        throw changeError(user, name, WAITING_REASON);
+      }
+    } else if (access instanceof AccessControlWrapper wrapper) {
+      requireRenamable(wrapper.delegate(), user, name);
+    }
+  }
+
+  private boolean needsItsName(TableSnapshot table, AccessContext user) {
+    return sharedData.sharersOfFiles(table, policies.tenantsByDatabase()).stream()
+        .map(Sharer::table)
+        .anyMatch(
+            other ->
+                rankOf(other) <= rankOf(table)
+                    && sharedData.hasDefaultDirectory(table)
+                    && isWaiting(other, table, SharedData.Claim.PLACE, user));
+  }
+
+  /**
+   * Returns whether only the given claim of a table keeps its rows from the owner of another one.
+   */
+  private boolean isWaiting(
+      TableSnapshot other, TableSnapshot table, SharedData.Claim claim, AccessContext statement) {
+    boolean isWaiting =
+        new SecondTableRule(policies, other).isWaitingFor(table, statement)
+            && sharedData.sharersOfFiles(other, policies.tenantsByDatabase()).stream()
+                .anyMatch(
+                    sharer ->
+                        sharer.table().name().equals(table.name()) && sharer.claim() == claim);
+    if (isWaiting) {
+      LOG.info("The table {} would show the rows of {}", other.name(), table.name());
+    }
+    return isWaiting;
+  }
+
+  private static int rankOf(TableSnapshot table) {
+    return SharingMark.of(table.parameters()).rank();
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.hdfs.DirectoryOwner;
 import io.nyala.storage.hdfs.DirectoryOwner.Kind;
 import io.nyala.storage.hdfs.UserFiles;
+import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.location.LocationIndex;
 import io.nyala.storage.metastore.location.OwnerMap;
@@ -93,6 +94,14 @@ public final class SharedData {
     boolean isOrdinary = !isBorrower && directories.size() == 1 && hasDefaultDirectory(table);
     if (!isOrdinary) {
       refresh(isBorrower || index.isIncomplete());
+    }
+    if (!isTemporary
+        && !CatalogOverlay.isActive()
+        && !othersAround(
+                TableLocation.of(table.location()), name, Set.of(Kind.TABLE, Kind.PARTITION))
+            .isEmpty()) {
+      // Queries of the other tables must know this one before it gets rows.
+      index.loadIfMissing(name, table.location());
     }
     Map<TableName, Sharer> sharers = new HashMap<>();
     for (String directory : directoriesOf(table)) {
@@ -183,7 +192,8 @@ public final class SharedData {
     boolean isShared = other.table().has(TableCapability.FILES);
 
     if (other.path().length() > own.path().length() && !own.hasPart(other.path())) {
-      hasPriorClaim |= SharingMark.of(other.table().parameters()).rank() > 0;
+      hasPriorClaim |=
+          SharingMark.of(other.table().parameters()).rank() > 0 || containsDatabase(own, other);
     } else if (other.path().length() < own.path().length() && !other.hasPart(own.path())) {
       isShared &=
           other.readsSubdirectories() && !(own.isRoot() && hasDefaultDirectory(own.table()));
@@ -191,6 +201,16 @@ public final class SharedData {
     return isShared
         ? Optional.of(new Sharer(other.table(), hasPriorClaim ? Claim.PLACE : Claim.NONE))
         : Optional.empty();
+  }
+
+  /** Returns whether a directory encloses the database directory in which another table lies. */
+  private boolean containsDatabase(Directory outer, Directory inner) {
+    return inner.isRoot()
+        && index.read(map -> map.above(TableLocation.of(inner.table().location()))).stream()
+            .anyMatch(
+                owner ->
+                    owner.kind() == Kind.DATABASE
+                        && TableLocation.of(owner.location()).isAtOrBelow(outer.path()));
   }
 
   /** Returns the tables that may show the same topic or remote table, on any server. */

@@ -223,6 +223,16 @@ public final class LocationIndex implements AutoCloseable {
     }
   }
 
+  /** Loads a table unless the index has it at the given location. */
+  public void loadIfMissing(TableName name, String location) {
+    String path = TableLocation.of(location).path();
+    if (read(map -> map.directoryOf(name))
+        .filter(owner -> TableLocation.of(owner.location()).path().equals(path))
+        .isEmpty()) {
+      await(updateThread.submit(() -> loadMarked(Map.of(name, System.nanoTime()))));
+    }
+  }
+
   /** Returns whether refreshes can miss changes, as they do in a large catalog without the log. */
   public synchronized boolean mayMissChanges() {
     return !hadEvents && !isSmall;

@@ -9,9 +9,11 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.hdfs.DirectoryOwner;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
 import org.apache.hadoop.hive.metastore.api.Partition;
@@ -102,6 +104,27 @@ final class LocationIndexTest {
     index.remove(NEW);
     assertThat(tables()).isEmpty();
     assertThat(loads).hasValue(1);
+  }
+
+  @Test
+  void aLargeCatalogLoadsAMissingTableOnce() {
+    callsOfLoad = 1_000;
+    index.refresh();
+    catalog.add(tableAt(NEW, "/new"));
+    index.loadIfMissing(NEW, "/new");
+    index.loadIfMissing(NEW, "/new/");
+    assertThat(detailed).containsExactly(OLD, NEW);
+  }
+
+  @Test
+  void anIcebergCommitIsLoadedWithoutARefresh() throws Exception {
+    index.refresh();
+    Semaphore loading = new Semaphore(0);
+    beforeDetails = loading::release;
+    Table table = tableAt(OLD, "/old");
+    table.setParameters(Map.of("metadata_location", "/old/m", "migrated", "true"));
+    index.put(OLD, table, false);
+    assertThat(loading.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
   }
 
   @Test
