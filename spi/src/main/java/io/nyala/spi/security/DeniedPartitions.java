@@ -5,6 +5,7 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Keeps changes of partitions from revealing a denied partition column. A user who reads other
@@ -13,17 +14,31 @@ import java.util.function.Function;
 public final class DeniedPartitions {
   private DeniedPartitions() {}
 
-  /** Throws ACCESS_DENIED if a user reads some column, but not all partition columns. */
+  /**
+   * Throws ACCESS_DENIED if a policy denies a partition column to a user who reads another column.
+   */
   public static void requireChangeable(
       AccessControl policies, AccessContext user, TableSnapshot table) {
+    refuseIf(key -> policies.isDeniedByPolicy(user, key), policies, user, table);
+  }
+
+  /** Checks a statement that removes the rows of chosen partitions. A missing grant counts too. */
+  public static void requireRemovable(
+      AccessControl policies, AccessContext user, TableSnapshot table) {
+    refuseIf(key -> !policies.isAllowed(user, key), policies, user, table);
+  }
+
+  private static void refuseIf(
+      Predicate<AccessRequest> isHidden,
+      AccessControl policies,
+      AccessContext user,
+      TableSnapshot table) {
     Function<Column, AccessRequest> select =
         column ->
             new AccessRequest(
                 AccessAction.SELECT,
                 new ColumnObject(table.name().database(), table.name().table(), column.name()));
-    if (table.partitionColumns().stream()
-            .map(select)
-            .anyMatch(key -> !policies.isAllowed(user, key))
+    if (table.partitionColumns().stream().map(select).anyMatch(isHidden)
         && table.allColumns().stream()
             .map(select)
             .anyMatch(other -> policies.isAllowed(user, other))) {

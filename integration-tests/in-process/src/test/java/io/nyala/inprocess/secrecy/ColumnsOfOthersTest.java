@@ -123,4 +123,31 @@ final class ColumnsOfOthersTest {
       }
     }
   }
+
+  @Test
+  void vanishingRowsRevealNoPartitionColumnWithoutAGrant() throws Exception {
+    TestAccessControl policies = new TestAccessControl().allow("ann", "default/wards/id");
+    for (AccessAction action :
+        List.of(AccessAction.UPDATE, AccessAction.ALTER, AccessAction.DROP)) {
+      policies.allow("ann", action, "default/wards");
+    }
+    try (LocalServer server = new LocalServer(directory, List.of("default"))) {
+      run(
+          server.client(TestAccessControl.ADMIN, policies),
+          "create table wards (id int) partitioned by (p int)");
+      LocalServer.Client ann = server.client("ann", policies);
+      policies.allow("ann", AccessAction.READ, "file:" + directory.resolve("in"));
+      run(ann, "insert into wards partition (p = 1) select 1");
+      for (String sql :
+          List.of(
+              "insert overwrite table wards partition (p = 1) select 1",
+              "truncate table wards partition (p = 1)",
+              "alter table wards drop partition (p < 2)",
+              "load data inpath '"
+                  + directory.resolve("in")
+                  + "' overwrite into table wards partition (p = 1)")) {
+        assertThat(ann.ask(sql).error()).as(sql).contains("denies a partition column");
+      }
+    }
+  }
 }

@@ -181,18 +181,4 @@ final class TagPreservationTest {
     succeed("alter view absent set tblproperties ('nyala.tags.id' = '')");
     queries.forEach(sql -> assertThat(ann.ask(sql).error()).isEmpty());
   }
-
-  @Test
-  void anOverwriteRevealsNoPartitionColumnWithoutAGrant() {
-    succeed("create table wards (id int) partitioned by (p int)");
-    LocalServer.Client ann =
-        server.client(
-            "ann",
-            new TestAccessControl()
-                .allow("ann", "default/wards/id")
-                .allow("ann", AccessAction.UPDATE, "default/wards"));
-    assertThat(ann.ask("insert into wards partition (p = 1) select 1").error()).isEmpty();
-    assertThat(ann.ask("insert overwrite table wards partition (p = 1) select 1").error())
-        .contains("denies a partition column");
-  }
 }

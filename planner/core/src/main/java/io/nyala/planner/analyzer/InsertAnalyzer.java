@@ -175,7 +175,7 @@ final class InsertAnalyzer {
     analysisContext.accessTracker().requireNoRowFilterOrMask(table, AccessAction.UPDATE);
     if (insert.overwrite()) {
       PlannerContext context = analysisContext.plannerContext();
-      DeniedPartitions.requireChangeable(context.accessControl(), context.accessContext(), table);
+      DeniedPartitions.requireRemovable(context.accessControl(), context.accessContext(), table);
     }
 
     analysisContext.plannerContext().catalog().requireWritable(table);

@@ -30,6 +30,7 @@ import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
+import io.nyala.spi.security.DeniedPartitions;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.WrittenFile;
@@ -140,7 +141,7 @@ final class LoadStatement {
     this.hdfsUser = context.hdfsUser(context.resolve(statement.table()));
     this.sourceFiles = serviceFiles.asUser(hdfsUser);
     if (statement.local()) {
-      this.table = context.authorizedLoadTarget(context.resolve(statement.table()));
+      this.table = authorizedTarget(context, statement);
 
       // Before the client has uploaded its files, the statement is only validated. A placeholder
       // path then stands in for the upload directory.
@@ -155,7 +156,7 @@ final class LoadStatement {
     String sourcePath = context.locations().normalizeForUser(statement.path(), context.user());
     StatementContext pathChecks = context.forManyLocations();
     pathChecks.requireLocationAccess(AccessAction.READ, sourcePath);
-    this.table = context.authorizedLoadTarget(context.resolve(statement.table()));
+    this.table = authorizedTarget(context, statement);
 
     this.sourcePaths = filterReadable(sourceFiles.expandGlob(sourcePath));
     if (!sourcePaths.equals(List.of(sourcePath))) {
@@ -490,5 +491,13 @@ final class LoadStatement {
         statement.partition(),
         List.of(),
         rows);
+  }
+
+  private static TableSnapshot authorizedTarget(StatementContext context, LoadData statement) {
+    TableSnapshot target = context.authorizedLoadTarget(context.resolve(statement.table()));
+    if (statement.overwrite()) {
+      DeniedPartitions.requireRemovable(context.accessControl(), context.access(), target);
+    }
+    return target;
   }
 }

@@ -14,6 +14,7 @@ import io.nyala.spi.catalog.PartitionId;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.security.DeniedPartitions;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
@@ -55,6 +56,9 @@ record TruncateStatement(Catalog catalog, TableFormats formats, StorageLimits st
           "Partition spec for non partitioned table "
               + table.name().table()
               + ". The table has no partitions, so remove the PARTITION clause.");
+    }
+    if (!statement.partition().isEmpty()) {
+      DeniedPartitions.requireRemovable(context.accessControl(), context.access(), table);
     }
     Predicate<PartitionId> isSelected = PartitionSpecs.specFilter(table, statement.partition());
     if (!statement.partition().isEmpty()

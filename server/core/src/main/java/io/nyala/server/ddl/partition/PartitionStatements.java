@@ -32,6 +32,7 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.DeniedPartitions;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
@@ -124,6 +125,7 @@ public final class PartitionStatements {
               context.require(DROP, target.name());
               context.requireNoRowFilterOrMask(ALTER, target);
               DropCheck.requireNothingHidden(context, target);
+              DeniedPartitions.requireRemovable(context.accessControl(), context.access(), target);
               PartitionedViews.checkPartitionChange(context, target, drop.isAlterView());
               ForeignObjects.requireStoredPartitions(target, "drop partitions of");
               ProtectMode.requirePartitionsDroppable(
