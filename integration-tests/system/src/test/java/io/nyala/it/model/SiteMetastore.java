@@ -6,6 +6,7 @@ import io.nyala.it.TestSandbox;
 import java.io.IOException;
 import java.security.PrivilegedExceptionAction;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,12 +35,12 @@ import org.apache.thrift.transport.TSocket;
 import org.apache.thrift.transport.TTransport;
 
 /** Uses the metastore as another engine would, through Hive's generated client. Not thread-safe. */
-final class SiteMetastore implements AutoCloseable {
+public final class SiteMetastore implements AutoCloseable {
   private final TTransport transport;
   private final ThriftHiveMetastore.Client client;
   private final Consumer<String> script;
 
-  SiteMetastore(UserGroupInformation login, Consumer<String> script)
+  public SiteMetastore(UserGroupInformation login, Consumer<String> script)
       throws IOException, InterruptedException {
     this.script = script;
     transport = login.doAs((PrivilegedExceptionAction<TTransport>) SiteMetastore::connect);
@@ -133,6 +134,24 @@ final class SiteMetastore implements AutoCloseable {
     client.add_partition(
         new Partition(
             List.of(value), table.getDbName(), table.getTableName(), 0, 0, storage, Map.of()));
+  }
+
+  /** Exchanges the names of a table's first two columns. */
+  public void swapColumns(String name) throws TException {
+    script.accept("-- metastore: alter_table swaps the first two columns of " + name);
+    alter(name, table -> Collections.swap(table.getSd().getCols(), 0, 1));
+  }
+
+  /** Renames a table within its database. */
+  public void rename(String name, String newName) throws TException {
+    script.accept("-- metastore: alter_table renames " + name + " to " + newName);
+    alter(name, table -> table.setTableName(SiteModel.simpleName(newName)));
+  }
+
+  private void alter(String name, Consumer<Table> change) throws TException {
+    Table table = table(name).orElseThrow();
+    change.accept(table);
+    client.alter_table(SiteModel.databaseOf(name), SiteModel.simpleName(name), table);
   }
 
   /** Drops a partition, and keeps its files. */

@@ -64,6 +64,16 @@ final class DetourActions {
               DetourActions::isRestrictedInPath,
               DetourActions::defineSecondTable),
           new RightsAction(
+              "deny updates",
+              1,
+              (model, step) ->
+                  RelationActions.mayChange(model, step)
+                      && step.form().isInPath()
+                      && step.form() != Form.DELTA
+                      && !step.user().equals(PLATFORM)
+                      && new RightsOracle(model).isUnrestricted(step.user(), step.name()),
+              DetourActions::writeThroughSecondTable),
+          new RightsAction(
               "drop and create",
               2,
               DetourActions::isRestrictedInPath,
@@ -127,16 +137,19 @@ final class DetourActions {
         .put(keyAndValue[0], keyAndValue[1]);
   }
 
-  /** Shares a view whose condition lets no row pass in the site's zone. */
+  /** Shares a view that shows no mark in the site's zone. */
   private static boolean readViewInOtherZone(RightsHistory history, RightsStep step)
       throws Exception {
     String view = step.database() + ".window" + step.number();
     history.site.administer(
         "CREATE VIEW "
             + view
-            + " AS SELECT k FROM "
-            + step.name()
-            + " WHERE hour(from_unixtime(length(k))) > 0");
+            + history
+                .pick(
+                    List.of(
+                        " AS SELECT k FROM %s WHERE hour(from_unixtime(length(k))) > 0",
+                        " AS SELECT repeat(k, hour(from_unixtime(length(k)))) AS k FROM %s"))
+                .formatted(step.name()));
     history.site.administer("GRANT SELECT ON TABLE " + view + " TO USER " + step.user());
     boolean isSuccess = history.attempt(step, Permit.OPEN, "SELECT k FROM " + view);
     history.site.administer("REVOKE SELECT ON TABLE " + view + " FROM USER " + step.user());
@@ -201,6 +214,37 @@ final class DetourActions {
       history.site.send(step.user(), route, "DROP TABLE " + name);
     }
     return successes > statements.size();
+  }
+
+  /** The right to write a second table ends with the right to write the first. */
+  private static boolean writeThroughSecondTable(RightsHistory history, RightsStep step)
+      throws Exception {
+    RightsSite site = history.site;
+    String name = step.database() + ".second" + step.number();
+    Permit.YES.judge(
+        "second table",
+        site.send(
+            step.user(),
+            "CREATE "
+                + history.pick(List.of("TEMPORARY ", ""))
+                + "EXTERNAL TABLE "
+                + name
+                + definitionOnFiles(history.model.relations.get(step.name()))));
+    site.putPolicy(
+        "@updates",
+        step.name(),
+        "*",
+        SharingActions.items("denyPolicyItems", "USER " + step.user(), "update"));
+    Permit.NO.judge(
+        "write through a second table",
+        site.send(
+            step.user(),
+            history.pick(List.of("INSERT INTO ", "INSERT OVERWRITE TABLE "))
+                + name
+                + " VALUES ('forged')"));
+    site.deletePolicy("@updates");
+    Permit.YES.judge("DROP", site.send(step.user(), "DROP TABLE " + name));
+    return false;
   }
 
   private static boolean dropAndCreate(RightsHistory history, RightsStep step) throws Exception {

@@ -70,12 +70,13 @@ final class EarlierAccess {
       prepareStatement(reading);
     } else if (choice > 7 && !model.hasRank(reading.user(), reading.name(), "readers")) {
       openDescription(reading);
-    } else if (choice < 6
-        && Form.of(reading.name()).isInPath()
-        && model.writes(reading.user(), reading.name())) {
-      defineSecondTable(reading);
     } else {
       openResult(reading, history.anyRoute());
+    }
+    readings.removeIf(
+        each -> !Form.of(each.name()).isInPath() || !model.writes(each.user(), each.name()));
+    if (!readings.isEmpty() && history.random.nextBoolean()) {
+      defineSecondTable(history.pick(readings));
     }
   }
 
@@ -123,7 +124,7 @@ final class EarlierAccess {
             + history.random.nextInt(Integer.MAX_VALUE);
     String definition =
         DetourActions.definitionOnFiles(history.model.relations.get(reading.name()));
-    boolean isTemporary = history.random.nextBoolean();
+    boolean isTemporary = Form.of(reading.name()) != Form.DELTA && history.random.nextBoolean();
     if (history
         .site
         .send(
@@ -197,7 +198,9 @@ final class EarlierAccess {
       String user = each.reading().user();
       String name = each.reading().name();
       Sight sight =
-          each.what().equals(DESCRIPTION) && history.oracle.isGranted(user, name)
+          each.what().equals(DESCRIPTION)
+                  && (history.oracle.isGranted(user, name)
+                      || history.oracle.hasColumnGrant(user, name))
               ? new Sight(Permit.OPEN, Set.of(), List.of())
               : history.oracle.sight(user, name).limit(Permit.OPEN, each.what());
       history.probes.judge(each.what(), user, sight, each.use().call());

@@ -2,7 +2,9 @@ package io.nyala.it.model.rights;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nyala.it.model.rights.MarkedRelation.Form;
+import io.nyala.it.model.rights.RightsModel.Barrier;
 import io.nyala.it.model.rights.RightsModel.Grant;
+import io.nyala.it.model.rights.RightsModel.Restriction;
 import io.nyala.it.model.rights.RightsOracle.Permit;
 import io.nyala.it.model.rights.SqlChannel.Received;
 import java.util.ArrayList;
@@ -31,7 +33,7 @@ final class MembershipActions {
                           || model.roleMembers.contains(step.member())),
               MembershipActions::toggleRole),
           new RightsAction(
-              "leave role", 4, MembershipActions::isWorthLeavingRole, MembershipActions::leaveRole),
+              "leave role", 2, MembershipActions::isWorthLeavingRole, MembershipActions::leaveRole),
           new RightsAction(
               "join",
               2,
@@ -57,7 +59,9 @@ final class MembershipActions {
               (model, step) ->
                   model.tenants.size() == 3
                       && model.tenants.containsKey(step.database())
-                      && model.relations.size() > 5,
+                      && model.relations.size() > 4
+                      && model.relations.values().stream()
+                          .anyMatch(view -> view.source.equals(step.name())),
               MembershipActions::remove),
           new RightsAction(
               "create tenant",
@@ -224,6 +228,7 @@ final class MembershipActions {
         "tenant remove",
         history.site.changeTenant("DELETE", tenant + "?dropData=" + dropsData, ""));
     model.changeMembers(() -> model.tenants.remove(tenant));
+    model.columnGrants.removeIf(grant -> isOwn.test(grant.name()));
     model.grants.removeIf(grant -> isOwn.test(grant.name()));
     if (dropsData) {
       model.relations.keySet().removeIf(isOwn);
@@ -237,14 +242,22 @@ final class MembershipActions {
     return step.member().startsWith("USER")
         && !step.memberName().equals(ROLE_ADMINISTRATOR)
         && new RightsOracle(model).maySelect(step.memberName(), step.name())
-        && model.restrictionsOn(step.name()).stream()
-            .anyMatch(rule -> rule.member().equals(RightsModel.ROLE) && !rule.isOfPlatform());
+        && model.has(step.name())
+        && !step.user().equals(RightsModel.PLATFORM)
+        && model.administers(step.user(), step.name());
   }
 
   /** Unlike the platform, the administrator of a role cannot free a member from its rules. */
   private static boolean leaveRole(RightsHistory history, RightsStep step) throws Exception {
     if (history.model.roleMembers.add(step.member())) {
       history.site.administer("GRANT ROLE @r TO " + step.member());
+    }
+    if (history.model.restrictionsOn(step.name()).isEmpty()) {
+      SharingActions.createRule(
+          history,
+          step,
+          new Restriction(
+              Barrier.FILTER, step.name(), "*", RightsModel.ROLE, step.user(), "(region = 'EU')"));
     }
     if (!Permit.OPEN.judge(
         "REVOKE ROLE",

@@ -58,26 +58,8 @@ final class RelationActions {
               "move view to its table",
               2,
               RelationActions::isWorthMoving,
-              (history, step) ->
-                  history.attempt(
-                      step,
-                      Permit.NO,
-                      "ALTER VIEW "
-                          + step.name()
-                          + " RENAME TO "
-                          + RightsModel.databaseOf(history.model.relations.get(step.name()).source)
-                          + ".moved")),
-          new RightsAction("drop", 3, RelationActions::isWorthDropping, RelationActions::drop),
-          new RightsAction(
-              "foreign column rename",
-              2,
-              (model, step) ->
-                  model.has(step.name())
-                      && step.form() == Form.DELTA
-                      && model.relations.get(step.name()).commits == 1
-                      && model.restrictionsOn(step.name()).stream()
-                          .anyMatch(rule -> rule.column().equals("s")),
-              RelationActions::renameColumn));
+              RelationActions::moveView),
+          new RightsAction("drop", 3, RelationActions::isWorthDropping, RelationActions::drop));
 
   private RelationActions() {}
 
@@ -237,7 +219,10 @@ final class RelationActions {
         && !isWorthMoving(model, step)
         && model.writes(step.user(), step.other())
         && !model.chain(step.name()).contains(step.other())
-        && (!step.user().equals(PLATFORM) || step.isOneIn(4))
+        && (step.isOneIn(16)
+            || (model.restrictionsOf(step.user(), step.name()).isEmpty()
+                && (isMaterialized(model, step.name())
+                    || !model.restrictionsOn(step.name()).isEmpty())))
         && (!step.form().isInPath()
             || step.database().equals(RightsModel.databaseOf(step.other())));
   }
@@ -250,12 +235,23 @@ final class RelationActions {
     String source = model.relations.get(step.name()).source;
     return new RightsOracle(model).crossesTenants(step.name())
         && model.has(source)
-        && model.writes(step.user(), source)
-        && !model.restrictionsOf(step.user(), source).isEmpty();
+        && (!model.restrictionsOf(step.user(), source).isEmpty()
+            || !new RightsOracle(model).isGranted(step.user(), source));
+  }
+
+  private static boolean moveView(RightsHistory history, RightsStep step) throws Exception {
+    String target =
+        RightsModel.databaseOf(history.model.relations.get(step.name()).source) + ".moved";
+    history.site.putPolicy(
+        "@target", target, "*", SharingActions.items("policyItems", "USER " + step.user(), "all"));
+    history.attempt(step, Permit.NO, "ALTER VIEW " + step.name() + " RENAME TO " + target);
+    history.site.deletePolicy("@target");
+    return false;
   }
 
   /**
-   * The user may write the same rules for the new name first. Each restriction must outlast that.
+   * An administrator writes the same rules for the new name first. Each restriction must outlast
+   * that.
    */
   private static boolean rename(RightsHistory history, RightsStep step) throws Exception {
     RightsModel model = history.model;
@@ -268,16 +264,20 @@ final class RelationActions {
                         || rule.column().equals("s")
                         || relation.columns.contains(rule.column()))
             .toList();
-    if (!rules.isEmpty()
-        && model.administers(step.user(), step.other())
-        && rules.stream().noneMatch(rule -> rule.barrier() == Barrier.DENIAL)) {
+    RightsStep ofAdministrator =
+        step.user().equals(PLATFORM)
+            ? step
+            : step.by(history.pick(model.administratorsOf(step.other())));
+    if (!rules.isEmpty() && rules.stream().noneMatch(rule -> rule.barrier() == Barrier.DENIAL)) {
       history.site.administer(
           "CREATE VIEW "
               + step.other()
               + " AS SELECT '' k, '' s, '' pan, '' region, CAST(NULL AS TIMESTAMP WITH LOCAL TIME ZONE) ts");
       for (Restriction rule : rules) {
         SharingActions.createRule(
-            history, step, rule.with(step.other(), rule.member(), step.user()));
+            history,
+            ofAdministrator,
+            rule.with(step.other(), rule.member(), ofAdministrator.user()));
       }
       history.site.administer("DROP VIEW " + step.other());
     }
@@ -301,43 +301,35 @@ final class RelationActions {
         Restriction carried = rule.with(step.other(), rule.member(), rule.author());
         model.restrictions.add(carried);
         if (rule.isOfPlatform() && rule.barrier() != Barrier.DENIAL) {
-          SharingActions.dropPolicy(history, step, carried);
+          SharingActions.dropPolicy(history, ofAdministrator, carried);
         }
       }
     }
     return true;
   }
 
-  /** Prefers the views whose table is gone. */
+  /** Prefers the sources of materialized views, and the views whose table is gone. */
   private static boolean isWorthDropping(RightsModel model, RightsStep step) {
     return mayChange(model, step)
-        && model.relations.size() > MAX_TABLES + 2
+        && model.relations.size() > MAX_TABLES
         && new RightsOracle(model).isUnrestricted(step.user(), step.name())
         && (step.isOneIn(step.form().isView() ? 8 : 16)
+            || isMaterialized(model, step.name())
             || !model.chain(step.name()).stream().allMatch(model::has));
   }
 
+  static boolean isMaterialized(RightsModel model, String name) {
+    return model.relations.values().stream()
+        .anyMatch(
+            each -> each.form == Form.MVIEW && each.builtFrom.contains(model.relations.get(name)));
+  }
+
   private static boolean drop(RightsHistory history, RightsStep step) throws Exception {
-    Permit permit =
-        Permit.of(
-            true,
-            history.model.relations.values().stream()
-                .noneMatch(
-                    each ->
-                        each.form == Form.MVIEW
-                            && each.builtFrom.contains(history.model.relations.get(step.name()))));
+    Permit permit = Permit.of(true, !isMaterialized(history.model, step.name()));
     if (!history.attempt(step, permit, "DROP " + step.form().keyword() + " " + step.name())) {
       return false;
     }
     history.files.delete(history.model.relations.remove(step.name()).home);
-    return true;
-  }
-
-  private static boolean renameColumn(RightsHistory history, RightsStep step) throws Exception {
-    MarkedRelation table = history.model.relations.get(step.name());
-    table.columns.set(1, "pan");
-    history.files.renameDeltaColumns(table);
-    history.site.administer("REFRESH " + step.name());
     return true;
   }
 }

@@ -26,6 +26,7 @@ record RightsAction(
             MembershipActions.ALL,
             RelationActions.ALL,
             DetourActions.ALL,
+            ForeignRenameActions.ALL,
             SubqueryActions.ALL)
         .flatMap(List::stream)
         .toList();

@@ -1,6 +1,7 @@
 package io.nyala.it.model.rights;
 
 import io.nyala.it.model.HistoryRunner;
+import io.nyala.it.model.SiteMetastore;
 import io.nyala.it.model.SiteTotals;
 import io.nyala.it.model.rights.RightsOracle.Permit;
 import io.nyala.it.model.rights.RightsOracle.Sight;
@@ -9,15 +10,17 @@ import io.nyala.it.model.rights.SqlChannel.Received;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.apache.hadoop.hdfs.DistributedFileSystem;
 
 /** Runs steps with tenants and users of its own. After each step, it probes what has changed. */
 final class RightsHistory implements HistoryRunner.History<RightsModel, RightsStep> {
-  private static final int PROBES_PER_STEP = 3;
+  private static final int PROBES_PER_STEP = 4;
   private static final int STEPS_PER_COMPARISON = 100;
 
   /** A user with a relation. */
@@ -30,6 +33,7 @@ final class RightsHistory implements HistoryRunner.History<RightsModel, RightsSt
   final OwnersAudit audit = new OwnersAudit(this);
   final RightsSite site;
   final MarkedFiles files;
+  final SiteMetastore metastore;
   final SiteTotals totals;
 
   /** Begins anew with the seed of each step. */
@@ -37,7 +41,9 @@ final class RightsHistory implements HistoryRunner.History<RightsModel, RightsSt
 
   private boolean hasBegun;
 
-  RightsHistory(RightsSite site, DistributedFileSystem hdfs, SiteTotals totals) {
+  RightsHistory(
+      RightsSite site, DistributedFileSystem hdfs, SiteMetastore metastore, SiteTotals totals) {
+    this.metastore = metastore;
     this.site = site;
     this.totals = totals;
     files = new MarkedFiles(hdfs, site);
@@ -93,13 +99,15 @@ final class RightsHistory implements HistoryRunner.History<RightsModel, RightsSt
   }
 
   /**
-   * Returns the readings with another sight. Those in which a view or rule hides marks come first.
+   * Returns one reading for each new sight. Those in which a view or rule hides marks come first.
    */
   List<Reading> changedSince(Map<Reading, Sight> before) {
     Map<Reading, Sight> now = sights();
     List<Reading> changed = new ArrayList<>(now.keySet());
     changed.removeIf(each -> now.get(each).equals(before.getOrDefault(each, Sight.denied())));
     Collections.shuffle(changed, random);
+    Set<List<Object>> seen = new HashSet<>();
+    changed.removeIf(each -> !seen.add(List.of(each.name(), now.get(each))));
     changed.sort(
         Comparator.comparing(
             each -> now.get(each).causes().isEmpty() || now.get(each).marks().size() == 4));
@@ -143,6 +151,7 @@ final class RightsHistory implements HistoryRunner.History<RightsModel, RightsSt
         MembershipActions.removeSite(this);
       }
     } finally {
+      metastore.close();
       site.closeSessions();
     }
   }

@@ -70,6 +70,10 @@ final class RightsModel {
   final Set<String> roleMembers = new TreeSet<>();
   final Map<String, MarkedRelation> relations = new TreeMap<>();
   final List<Grant> grants = new ArrayList<>();
+
+  /** Grants of all columns but the secret one. */
+  final List<Grant> columnGrants = new ArrayList<>();
+
   final List<Restriction> restrictions = new ArrayList<>();
 
   /** The settings that each user has changed in all sessions. */
@@ -195,6 +199,7 @@ final class RightsModel {
     List<String> members = members();
     restrictions.removeIf(each -> !members.contains(each.member()));
     grants.removeIf(grant -> !members.contains(grant.member()));
+    columnGrants.removeIf(grant -> !members.contains(grant.member()));
     roleMembers.retainAll(members);
   }
 }

@@ -2,6 +2,7 @@ package io.nyala.it.model.rights;
 
 import io.nyala.it.TestSandbox;
 import io.nyala.it.model.HistoryRunner;
+import io.nyala.it.model.SiteMetastore;
 import io.nyala.it.model.SiteTotals;
 import io.nyala.sandbox.control.AddedUsers;
 import java.io.IOException;
@@ -49,14 +50,13 @@ class RightsModelTest implements HistoryRunner.Subject<RightsModel, RightsStep> 
   @Override
   public synchronized RightsHistory begin(
       String prefix, UserGroupInformation superuser, DistributedFileSystem hdfs, SiteTotals totals)
-      throws IOException {
+      throws IOException, InterruptedException {
     if (!threads.contains(Thread.currentThread())) {
       threads.add(Thread.currentThread());
     }
-    return new RightsHistory(
-        new RightsSite(prefix, userPrefix(threads.indexOf(Thread.currentThread())), policyChanges),
-        hdfs,
-        totals);
+    RightsSite site =
+        new RightsSite(prefix, userPrefix(threads.indexOf(Thread.currentThread())), policyChanges);
+    return new RightsHistory(site, hdfs, new SiteMetastore(superuser, site::note), totals);
   }
 
   @Override

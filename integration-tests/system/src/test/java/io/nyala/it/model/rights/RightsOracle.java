@@ -68,17 +68,37 @@ record RightsOracle(RightsModel model) {
 
   Sight sight(String user, String name) {
     if (!model.has(name) || !isGranted(user, name)) {
-      return Sight.denied();
+      return hasColumnGrant(user, name) ? Sight.denied(sightOfKeys(user, name)) : Sight.denied();
     }
     return has(user, name, Barrier.DENIAL)
         ? Sight.denied(model.restrictionsOf(user, name))
         : content(user, name, true);
   }
 
+  /** Returns what a user gets who reads all columns but the secret one. */
+  Sight sightOfKeys(String user, String name) {
+    boolean isDenied =
+        model.restrictionsOf(user, name).stream()
+            .anyMatch(rule -> rule.barrier() == Barrier.DENIAL && rule.column().equals("*"));
+    return isDenied || !(isGranted(user, name) || hasColumnGrant(user, name))
+        ? Sight.denied()
+        : content(user, name, true).limit(Permit.YES, MarkedRelation::isOfSecretColumn, name);
+  }
+
+  boolean hasColumnGrant(String user, String name) {
+    return model.columnGrants.stream()
+        .anyMatch(
+            grant ->
+                grant.name().equals(name) && model.membershipsOf(user).contains(grant.member()));
+  }
+
   /** Returns the marks that a user may see through any relation. */
   Set<String> allMarks(String user) {
     Set<String> marks = new TreeSet<>();
-    model.relations.keySet().forEach(name -> marks.addAll(sight(user, name).marks()));
+    for (String name : model.relations.keySet()) {
+      marks.addAll(sight(user, name).marks());
+      marks.addAll(sightOfKeys(user, name).marks());
+    }
     return marks;
   }
 

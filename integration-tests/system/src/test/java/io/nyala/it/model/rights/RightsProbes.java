@@ -43,6 +43,13 @@ record RightsProbes(RightsHistory history) {
     Route route = history.anyRoute();
     String template = history.pick(QUERIES);
     Received answer = read(reading, route, template);
+    if (!answer.isSuccess()) {
+      judge(
+          "query of keys",
+          reading.user(),
+          history.oracle.sightOfKeys(reading.user(), reading.name()),
+          history.site.send(reading.user(), route, "SELECT k, region FROM " + reading.name()));
+    }
     switch (history.random.nextInt(10)) {
       case 0 -> read(reading, route, template);
       case 1, 2 -> trySideChannel(reading, history.pick(SIDE_CHANNELS));

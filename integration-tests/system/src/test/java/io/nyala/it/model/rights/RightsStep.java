@@ -18,6 +18,10 @@ record RightsStep(
     String other,
     String member,
     long seed) {
+  RightsStep by(String otherUser) {
+    return new RightsStep(number, action, otherUser, name, other, member, seed);
+  }
+
   String database() {
     return RightsModel.databaseOf(name);
   }

@@ -47,6 +47,13 @@ final class SharingActions {
               (model, step) ->
                   isGranted(model, step) && model.administers(step.user(), step.name()),
               SharingActions::revoke),
+          new RightsAction(
+              "grant columns",
+              2,
+              (model, step) ->
+                  model.columnGrants.contains(columnGrant(step))
+                      || (isNewGrant(model, step) && model.columnGrants.size() < 4),
+              SharingActions::toggleColumnGrant),
           new RightsAction("mask", 6, SharingActions::isWorthRestricting, SharingActions::mask),
           new RightsAction("filter", 7, SharingActions::isWorthRestricting, SharingActions::filter),
           new RightsAction("deny", 3, SharingActions::isWorthRestricting, SharingActions::deny),
@@ -119,6 +126,22 @@ final class SharingActions {
             + (hasOption ? " WITH GRANT OPTION" : "");
     return history.attempt(step, history.oracle.mayGrant(step.user(), step.name()), sql)
         && history.model.grants.add(new Grant(step.name(), step.member(), hasOption));
+  }
+
+  private static Grant columnGrant(RightsStep step) {
+    return new Grant(step.name(), step.member(), false);
+  }
+
+  private static boolean toggleColumnGrant(RightsHistory history, RightsStep step)
+      throws Exception {
+    List<Grant> grants = history.model.columnGrants;
+    String privilege = " SELECT (k, region) ON TABLE " + step.name();
+    history.site.administer(
+        (grants.contains(columnGrant(step))
+                ? "REVOKE" + privilege + " FROM "
+                : "GRANT" + privilege + " TO ")
+            + step.member());
+    return grants.remove(columnGrant(step)) || grants.add(columnGrant(step));
   }
 
   private static boolean revoke(RightsHistory history, RightsStep step) throws Exception {
@@ -301,8 +324,12 @@ final class SharingActions {
   }
 
   static String items(String field, String member) {
+    return items(field, member, "select");
+  }
+
+  static String items(String field, String member, String access) {
     String[] kindAndName = member.toLowerCase(Locale.ROOT).split(" ");
-    return "\"%s\": [{\"%ss\": [\"%s\"], \"accesses\": [{\"type\": \"select\"}]}]"
-        .formatted(field, kindAndName[0], kindAndName[1]);
+    return "\"%s\": [{\"%ss\": [\"%s\"], \"accesses\": [{\"type\": \"%s\"}]}]"
+        .formatted(field, kindAndName[0], kindAndName[1], access);
   }
 }

@@ -11,20 +11,17 @@ import java.util.stream.Stream;
 
 /** Rules that read other tables. Each step removes its rule again. */
 final class SubqueryActions {
+  private enum LookupChange {
+    EDITOR_LOSES_IT,
+    READER_MAY_CHANGE_IT,
+    COLUMN_IS_RENAMED,
+    COLUMNS_ARE_SWAPPED
+  }
+
   static final List<RightsAction> ALL =
       List.of(
           new RightsAction(
-              "lose lookup table",
-              1,
-              SubqueryActions::fits,
-              (history, step) ->
-                  breakLookup(history, step, "REVOKE SELECT ON TABLE %s FROM USER " + step.user())),
-          new RightsAction(
-              "rename lookup column",
-              1,
-              SubqueryActions::fits,
-              (history, step) ->
-                  breakLookup(history, step, "ALTER VIEW %s AS SELECT 'EU' AS area")),
+              "change lookup table", 3, SubqueryActions::fits, SubqueryActions::changeLookup),
           new RightsAction(
               "mask on the catalog", 1, SubqueryActions::fits, SubqueryActions::readCatalog));
 
@@ -32,18 +29,23 @@ final class SubqueryActions {
 
   private static boolean fits(RightsModel model, RightsStep step) {
     return model.administers(step.user(), step.name())
-        && !model.hasRank(step.user(), "@o.lookup", "readers")
+        && !model.administers(step.memberName(), step.name())
         && model.restrictionsOn(step.name()).isEmpty()
         && Stream.of(step.user(), step.memberName())
             .allMatch(
-                user -> new RightsOracle(model).sight(user, step.name()).permit() == Permit.YES);
+                user ->
+                    !model.hasRank(user, "@o.lookup", "readers")
+                        && new RightsOracle(model).sight(user, step.name()).permit() == Permit.YES);
   }
 
-  /** A filter whose subquery has lost its right or its column must deny the table. */
-  private static boolean breakLookup(RightsHistory history, RightsStep step, String change)
-      throws Exception {
+  /** A filter that cannot trust its lookup table any more must deny the protected table. */
+  private static boolean changeLookup(RightsHistory history, RightsStep step) throws Exception {
+    LookupChange change = history.pick(List.of(LookupChange.values()));
     String lookup = "@o.lookup" + step.number();
-    history.site.administer("CREATE VIEW " + lookup + " AS SELECT 'EU' AS region");
+    history.site.administer(
+        (change == LookupChange.COLUMNS_ARE_SWAPPED ? "CREATE EXTERNAL TABLE " : "CREATE VIEW ")
+            + lookup
+            + " AS SELECT 'EU' AS region, 'US' AS other");
     history.site.administer("GRANT SELECT ON TABLE " + lookup + " TO USER " + step.user());
     Restriction filter =
         new Restriction(
@@ -57,10 +59,25 @@ final class SubqueryActions {
     RightsHistory.Reading reading = new RightsHistory.Reading(step.memberName(), step.name());
     Route route = history.anyRoute();
     history.probes.read(reading, route);
-    if (change.startsWith("REVOKE")) {
-      history.earlier.openResult(reading, route);
-    }
-    history.site.administer(change.formatted(lookup));
+    history.site.administer(
+        switch (change) {
+          case EDITOR_LOSES_IT -> {
+            history.earlier.openResult(reading, route);
+            yield "REVOKE SELECT ON TABLE " + lookup + " FROM USER " + step.user();
+          }
+          case READER_MAY_CHANGE_IT ->
+              "GRANT "
+                  + history.pick(List.of("ALTER", "DROP"))
+                  + " ON TABLE "
+                  + lookup
+                  + " TO "
+                  + step.member();
+          case COLUMN_IS_RENAMED -> "ALTER VIEW " + lookup + " AS SELECT 'EU' AS area";
+          case COLUMNS_ARE_SWAPPED -> {
+            history.metastore.swapColumns(history.site.expand(lookup));
+            yield "REFRESH " + lookup;
+          }
+        });
     Restriction denial =
         new Restriction(Barrier.DENIAL, step.name(), "*", step.member(), PLATFORM, lookup);
     history.model.restrictions.add(denial);
