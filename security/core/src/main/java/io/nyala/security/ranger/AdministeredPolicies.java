@@ -133,6 +133,11 @@ public final class AdministeredPolicies {
             || SystemDatabasePolicies.listsSystemDatabase(policy));
   }
 
+  /** Returns whether a user's rules on an object are not delegated. May block. */
+  public boolean writesForPlatform(UserIdentity user, SecurableObject object) {
+    return isAdministrator(user) || administersZoneOf(user, object);
+  }
+
   /** Avoids the refused request by which the store finds out, because the audit would record it. */
   private boolean isAdministrator(UserIdentity user) {
     Optional<Boolean> reported =

@@ -42,6 +42,7 @@ public final class RestrictionEditor {
   private final PrivilegeStore store;
   private final PublicApiClient api;
   private final AdministeredPolicies inspection;
+  private final UserIdentity identity;
   private final String user;
   private final RestrictionTarget target;
   private final String zone;
@@ -50,6 +51,7 @@ public final class RestrictionEditor {
     this.store = store;
     this.api = store.actingAs(user);
     this.inspection = store.inspection();
+    this.identity = user;
     this.user = user.user();
     this.target = target;
     this.zone = inspection.zoneOf(target.object());
@@ -76,6 +78,9 @@ public final class RestrictionEditor {
     RestrictionItems result =
         change(
             (stored, items) -> {
+              stored.ifPresent(
+                  policy ->
+                      rules.forEach((member, rule) -> claimEqualRule(policy, items, member, rule)));
               rules.forEach((member, rule) -> put(items, member, rule, replaces));
               stored.ifPresent(policy -> requireNoAdoptedSubquery(policy, items, rules));
             });
@@ -105,6 +110,31 @@ public final class RestrictionEditor {
               + ". Write CREATE OR REPLACE to change it");
     }
     items.put(member, rule);
+  }
+
+  /**
+   * Keeps an equal delegated rule from standing in for the new one, because its author could drop
+   * it later. Another delegated administrator becomes the author by writing the policy again.
+   */
+  private void claimEqualRule(
+      RangerPolicy stored, RestrictionItems items, Grantee member, RestrictionRule rule) {
+    if (rule.equals(RestrictionRule.NONE)
+        || !items.has(member, rule)
+        || !DelegatedAuthors.hasDelegatedRule(
+            stored, member.kind().name().toLowerCase(Locale.ROOT), member.name())) {
+      return;
+    }
+    if (inspection.writesForPlatform(identity, target.object())) {
+      throw failure(
+          "The "
+              + target
+              + " already has this rule for "
+              + describe(member)
+              + ", but as a delegated rule, which its author can remove. Drop it, and create it again");
+    }
+    if (!DelegatedAuthors.authorOfDelegatedRules(stored).equals(Optional.of(user))) {
+      items.markChanged();
+    }
   }
 
   /** Subqueries have the rights of the last editor, who must therefore have written them all. */

@@ -161,4 +161,8 @@ final class RestrictionItems {
       policy.setRowFilterPolicyItems(filters);
     }
   }
+
+  void markChanged() {
+    isChanged = true;
+  }
 }

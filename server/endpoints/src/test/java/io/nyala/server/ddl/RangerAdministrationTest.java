@@ -374,4 +374,15 @@ final class RangerAdministrationTest {
         policy -> policy.getRowFilterPolicyItems().get(0).getRowFilterInfo().setFilterExpr(null));
     assertThatThrownBy(() -> cardPolicyOf("ben")).hasMessageContaining("edited in Ranger");
   }
+
+  @Test
+  void anEqualRuleDoesNotStayWithItsFormerAuthor() {
+    lab.run("root", "grant all on database sales to user ann with grant option");
+    lab.run("root", "grant select on sales.t to user ben with grant option");
+    mask("ben", "ben");
+    assertThatThrownBy(() -> mask("root", "ben")).hasMessageContaining("as a delegated rule");
+    mask("ann", "ben");
+    assertThatThrownBy(() -> editor("ben").remove(List.of(), false))
+        .hasMessageContaining("may not change");
+  }
 }

@@ -333,6 +333,12 @@ public final class DelegatedAuthors {
     inherit(old, updated, delegated);
   }
 
+  /** Returns whether a "user", "group" or "role" has a delegated rule in a policy. */
+  public static boolean hasDelegatedRule(RangerPolicy policy, String kind, String name) {
+    return delegatedRulesOf(policy).stream()
+        .anyMatch(rule -> rule.kind().equals(kind) && rule.name().equals(name));
+  }
+
   /** Keeps the delegated rules of the old version marked. Call it after {@link #setAuthor}. */
   public static void inheritRules(RangerPolicy old, RangerPolicy updated) {
     inherit(old, updated, delegatedRulesOf(old));
