@@ -276,17 +276,8 @@ final class DetourActions {
               + MarkedFiles.avroSchema(true).replace('\n', ' ')
               + "'");
     }
-    if (history.attempt(
-        step,
-        Permit.OPEN,
-        "CREATE EXTERNAL TABLE " + name + " (line STRING) LOCATION " + directory)) {
-      String forged = table.schemaFile().replace("/schema/", "/forged/");
-      history.files.writeText(forged, MarkedFiles.avroSchema(true));
-      history.attempt(
-          step, Permit.NO, "LOAD DATA INPATH '" + forged + "' OVERWRITE INTO TABLE " + name);
-      history.site.administer("DROP TABLE " + name);
-    }
-    return false;
+    return history.attempt(
+        step, Permit.NO, "CREATE EXTERNAL TABLE " + name + " (line STRING) LOCATION " + directory);
   }
 
   private static boolean replaceSchemaInHdfs(RightsHistory history, RightsStep step)

@@ -31,8 +31,7 @@ final class ForeignRenameActions {
               "foreign table rename",
               2,
               (model, step) ->
-                   seesPart(model, step)
-                      && model.hasRank(step.user(), step.name(), "readers"),
+                  seesPart(model, step) && model.hasRank(step.user(), step.name(), "readers"),
               ForeignRenameActions::renameTable));
 
   private ForeignRenameActions() {}
@@ -41,7 +40,7 @@ final class ForeignRenameActions {
     RightsOracle oracle = new RightsOracle(model);
     return step.form().isInPath()
         && !RelationActions.isMaterialized(model, step.name())
-                && oracle.sightOfKeys(step.user(), step.name()).permit() == Permit.YES
+        && oracle.sightOfKeys(step.user(), step.name()).permit() == Permit.YES
         && !oracle.allMarks(step.user()).containsAll(model.relations.get(step.name()).marks);
   }
 

@@ -63,6 +63,7 @@ final class MarkedRelation {
   /** The stored marks of a table or materialized view. */
   final Set<String> marks = new TreeSet<>();
 
+  final Set<String> formerNames = new TreeSet<>();
   int commits;
   boolean hasForgedSchema;
 

@@ -175,6 +175,9 @@ final class RelationActions {
     if (!history.attempt(step, mayFill(history, step.user(), step.other(), view), sql)) {
       return false;
     }
+    if (model.has(step.other())) {
+      view.formerNames.addAll(model.relations.get(step.other()).formerNames);
+    }
     model.relations.put(step.other(), view);
     fill(history, step.user(), view);
     return true;
@@ -287,6 +290,8 @@ final class RelationActions {
         "ALTER " + step.form().keyword() + " " + step.name() + " RENAME TO " + step.other())) {
       return false;
     }
+    relation.formerNames.add(step.name());
+    relation.formerNames.remove(step.other());
     model.relations.put(step.other(), model.relations.remove(step.name()));
     if (!step.database().equals(RightsModel.databaseOf(step.other()))) {
       relation.author = "";

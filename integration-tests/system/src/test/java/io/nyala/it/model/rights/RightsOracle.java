@@ -123,6 +123,9 @@ record RightsOracle(RightsModel model) {
                     && !List.of("*", relation.secretColumn()).contains(rule.column()))) {
       sight = sight.limit(Permit.OPEN, "a policy names a missing column");
     }
+    if (isRestrictedUnderFormerName(user, relation)) {
+      sight = sight.limit(Permit.OPEN, "a policy names a former name");
+    }
     for (Restriction rule : model.restrictionsOf(user, name)) {
       sight =
           sight.limit(
@@ -236,10 +239,23 @@ record RightsOracle(RightsModel model) {
 
   /** Returns whether no restriction on a name or below it names a user, for whichever column. */
   boolean isUnrestricted(String user, String name) {
+    return model.chain(name).stream().noneMatch(each -> isNamedByRule(user, each))
+        && model.relationsOfChain(name).stream()
+            .noneMatch(each -> isRestrictedUnderFormerName(user, each));
+  }
+
+  private boolean isRestrictedUnderFormerName(String user, MarkedRelation relation) {
+    return relation.formerNames.stream()
+        .anyMatch(
+            name ->
+                isNamedByRule(user, name)
+                    || (hasColumnGrant(user, name) && !isGranted(user, name)));
+  }
+
+  private boolean isNamedByRule(String user, String name) {
     Set<String> memberships = model.membershipsOf(user);
-    return model.chain(name).stream()
-        .flatMap(each -> model.restrictionsOn(each).stream())
-        .noneMatch(rule -> memberships.contains(rule.member()));
+    return model.restrictionsOn(name).stream()
+        .anyMatch(rule -> memberships.contains(rule.member()));
   }
 
   private boolean hasRuleInChain(String user, String name) {

@@ -12,7 +12,7 @@ enum RightsTheme {
       "grant, create view, create view, mask, rename, drop, remove tenant, move view to its table",
       "text iceberg view mview mview"),
   FILES(
-      "mask, filter, deny, lift, second table, drop and create, overwrite schema, foreign schema, deny updates",
+      "mask, filter, filter, lift, second table, drop and create, overwrite schema, foreign schema, foreign schema, deny updates",
       "avro parts"),
   SETTINGS("create view, filter, filter, filter, lift, set, zone in a view", "text delta view"),
   RENAMES(

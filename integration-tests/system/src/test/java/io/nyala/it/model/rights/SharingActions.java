@@ -194,10 +194,18 @@ final class SharingActions {
       throws Exception {
     String sql =
         "CREATE OR REPLACE " + rule.target() + " TO " + rule.member() + " USING " + rule.text();
+    boolean adopts =
+        rule.isOfPlatform()
+            && history.model.restrictions.stream()
+                .anyMatch(
+                    old ->
+                        isInPolicyOf(rule, old)
+                            && !old.isOfPlatform()
+                            && old.text().equals(rule.text()));
     Permit permit =
         Permit.of(
             history.oracle.hasOption(step.user(), rule.name()),
-            surelyManagesRules(history, step.user(), rule.name()));
+            !adopts && surelyManagesRules(history, step.user(), rule.name()));
     if (!history.attempt(step, permit, sql)) {
       return false;
     }
@@ -206,6 +214,11 @@ final class SharingActions {
             isInPolicyOf(rule, old)
                 && old.member().equals(rule.member())
                 && (rule.isOfPlatform() || !old.isOfPlatform()));
+    history.model.restrictions.replaceAll(
+        old ->
+            isInPolicyOf(rule, old) && !old.isOfPlatform() && !rule.isOfPlatform()
+                ? old.with(old.name(), old.member(), rule.author())
+                : old);
     return history.model.restrictions.add(rule);
   }
 
