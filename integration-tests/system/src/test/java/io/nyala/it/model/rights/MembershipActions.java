@@ -115,10 +115,20 @@ final class MembershipActions {
 
   /** A materialized view can keep its tables from being dropped. */
   private static void dropMaterializedViews(RightsHistory history) throws Exception {
-    for (String name : List.copyOf(history.model.relations.keySet())) {
-      if (Form.of(name) == Form.MVIEW) {
-        history.site.administer("DROP MATERIALIZED VIEW IF EXISTS " + name);
-        history.model.relations.remove(name);
+    Set<String> names = history.model.relations.keySet();
+    List<String> left = new ArrayList<>(names);
+    left.removeIf(name -> Form.of(name) != Form.MVIEW);
+    // One of them can read another, so each round drops at least one.
+    for (int rounds = left.size(); rounds > 0; rounds--) {
+      for (String name : left) {
+        if (names.contains(name)
+            && Permit.of(true, rounds == 1)
+                .judge(
+                    "DROP",
+                    history.site.send(
+                        RightsModel.PLATFORM, "DROP MATERIALIZED VIEW IF EXISTS " + name))) {
+          names.remove(name);
+        }
       }
     }
   }

@@ -219,6 +219,7 @@ final class RelationActions {
         && model.isFree(step.other())
         && step.form() == Form.of(step.other())
         && step.form() != Form.MVIEW
+        && step.form() != Form.DELTA
         && !isWorthMoving(model, step)
         && model.writes(step.user(), step.other())
         && !model.chain(step.name()).contains(step.other())
