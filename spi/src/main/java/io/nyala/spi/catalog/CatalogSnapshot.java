@@ -164,6 +164,11 @@ public interface CatalogSnapshot {
     return false;
   }
 
+  /** Returns whether the sources of a materialized view are defined as at its last build. */
+  default boolean hasSourcesAsBuilt(TableSnapshot view) {
+    return false;
+  }
+
   /**
    * Returns the HDFS user that accesses the files of a table. This is either the user who runs the
    * query, or an empty string, which stands for the server's own account.

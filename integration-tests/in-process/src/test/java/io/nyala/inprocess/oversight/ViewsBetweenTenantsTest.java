@@ -222,6 +222,9 @@ final class ViewsBetweenTenantsTest {
                 getClass().getClassLoader(),
                 new Class<?>[] {CatalogSnapshot.class},
                 (proxy, method, arguments) -> {
+                  if (method.getName().equals("hasSourcesAsBuilt")) {
+                    return true;
+                  }
                   lookups.add(arguments[0]);
                   return tables.apply((TableName) arguments[0]);
                 });
@@ -243,6 +246,31 @@ final class ViewsBetweenTenantsTest {
     assertThat(contextOf.apply("bob").mayReadAllData(view)).isTrue();
     assertThat(lookups).containsExactly(new TableName("a", numbered("source#")));
     assertThat(contextOf.apply("uma").selectable(view, view.allColumns())).isEmpty();
+  }
+
+  @Test
+  void storedValuesFollowTheirRenamedColumn() {
+    run("ann", SHARE);
+    createViews();
+    run("ann", "alter table a.source# change s pan string");
+    assertReads("bob", "b.m#", "b.on_m#");
+    run("ann", MASK.replace("(s)", "(pan)"));
+    assertDenied("bob", "b.m#", "b.on_m#");
+  }
+
+  @Test
+  void storedValuesOfADroppedColumnNeedTheWholeTable() {
+    run(
+        "ann",
+        "grant select (id) on table a.source# to user bob",
+        "grant select (s) on table a.source# to user bob");
+    run("bob", "create materialized view b.m# as select id, s from a.source#");
+    assertReads("bob", "b.m#");
+    run(
+        "ann",
+        "revoke select (s) on table a.source# from user bob",
+        "alter table a.source# replace columns (id int)");
+    assertDenied("bob", "b.m#");
   }
 
   @Test

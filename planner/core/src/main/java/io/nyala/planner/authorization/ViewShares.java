@@ -68,7 +68,7 @@ public record ViewShares(AccessControl control, AccessContext reader) {
             HiveErrors.missingPrivilegeText("SELECT", named.database() + "/" + named.table())
                 + ": the view reads a table outside its tenant that is not shared with this user. Ask the table's owner for SELECT"
                 + (read.isStored()
-                    ? " without a row filter or mask, and whether the table still exists"
+                    ? " without a row filter or mask, and whether the table still exists. If its columns have changed, rebuild the materialized view"
                     : ""));
       }
     }

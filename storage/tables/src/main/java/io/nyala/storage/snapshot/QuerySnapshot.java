@@ -351,6 +351,11 @@ public final class QuerySnapshot implements CatalogSnapshot {
   }
 
   @Override
+  public boolean hasSourcesAsBuilt(TableSnapshot view) {
+    return ViewDigests.matchDefinitions(this, view);
+  }
+
+  @Override
   public TableStatistics recordedStatistics(
       TableSnapshot table, Collection<PartitionSnapshot> partitions, List<String> columns) {
     return pinnedKindOf(table)

@@ -36,10 +36,11 @@ public final class ViewDigests {
   public static Digests compute(
       TableName view, Sources sources, QuerySnapshot read, QuerySnapshot afterWrite) {
     Optional<String> sourceFiles = TableDigest.of(read, sources.tables(), Integer.MAX_VALUE);
+    String definitions = TableDigest.ofDefinitions(read, sources.all()).orElse("");
     return sourceFiles.isEmpty()
-        ? Digests.NONE
+        ? new Digests(definitions, "", "")
         : new Digests(
-            TableDigest.ofDefinitions(read, sources.all()).orElse(""),
+            definitions,
             sourceFiles.get(),
             TableDigest.of(afterWrite, List.of(view), Integer.MAX_VALUE).orElse(""));
   }
@@ -60,8 +61,7 @@ public final class ViewDigests {
         tolerance.isNegative()
             || (!tolerance.isZero() && build.get().time().plus(tolerance).isAfter(Instant.now()));
     try {
-      return TableDigest.ofDefinitions(snapshot, sources.all())
-              .equals(Optional.of(stored.definitions()))
+      return matchDefinitions(snapshot, view)
           && haveDigest(snapshot, List.of(view.name()), stored.ownFiles())
           && (isWithinTolerance || haveDigest(snapshot, sources.tables(), stored.sourceFiles()));
     } catch (NyalaException e) {
@@ -72,6 +72,16 @@ public final class ViewDigests {
       LOG.info("Cannot check the materialized view {}: {}", view.name(), e.code());
       return false;
     }
+  }
+
+  static boolean matchDefinitions(QuerySnapshot snapshot, TableSnapshot view) {
+    return view.materialization()
+        .flatMap(Materialization::build)
+        .flatMap(
+            build ->
+                TableDigest.ofDefinitions(snapshot, build.sources().all())
+                    .filter(build.digests().definitions()::equals))
+        .isPresent();
   }
 
   private static boolean haveDigest(QuerySnapshot snapshot, List<TableName> tables, String digest) {

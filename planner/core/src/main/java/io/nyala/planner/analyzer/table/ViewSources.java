@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Finds the tables and views that a view reads, from the SQL text of the views. */
 public final class ViewSources {
@@ -74,7 +75,29 @@ public final class ViewSources {
   static List<Reference> referencesOf(TableSnapshot view, CatalogSnapshot catalog) {
     ReferenceSearch search = new ReferenceSearch(catalog, new HashSet<>(), new ArrayList<>());
     search.visit(view, false);
-    return search.found();
+    List<Reference> found = search.found();
+    if (found.stream()
+        .map(Reference::view)
+        .filter(TableSnapshot::isMaterializedView)
+        .allMatch(catalog::hasSourcesAsBuilt)) {
+      return found;
+    }
+    return found.stream()
+        .flatMap(each -> each.isStored() ? toWholeSource(each) : Stream.of(each))
+        .toList();
+  }
+
+  /**
+   * The stored values may come from a column that was renamed or dropped since. So the reference
+   * counts for each present column, and for the table as a whole.
+   */
+  private static Stream<Reference> toWholeSource(Reference stored) {
+    Source source = stored.source();
+    return Stream.of(source.allColumns(), List.<String>of())
+        .map(
+            columns ->
+                new Reference(
+                    stored.view(), new Source(source.table(), columns, source.allColumns()), true));
   }
 
   private record ReferenceSearch(

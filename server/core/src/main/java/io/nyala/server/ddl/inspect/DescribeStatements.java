@@ -294,7 +294,7 @@ final class DescribeStatements {
     boolean canShowFreshness =
         new MaterializedViewTrust(context.accessControl(), context.access(), context.snapshot())
                 .verifiedBuild(view)
-                .filter(build -> !build.digests().equals(Materialization.Digests.NONE))
+                .filter(build -> !build.digests().sourceFiles().isEmpty())
                 .isPresent()
             // Freshness is not shown under impersonation: the check lists the source tables' files,
             // and HDFS may refuse that listing to the user.
