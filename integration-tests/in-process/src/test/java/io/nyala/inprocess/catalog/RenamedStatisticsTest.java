@@ -40,6 +40,16 @@ final class RenamedStatisticsTest {
           beside.getSd().setLocation(beside.getSd().getLocation().replace("/p=1", "_old"));
           site.metastore.add_partitions_req(
               new AddPartitionsRequest("renames", name, List.of(beside), false));
+          if (!CatalogServer.IS_REAL) {
+            refuseRelocations(site, true);
+            assertThat(
+                    site.newSession()
+                        .ask("alter table renames." + name + " rename to renames.undone")
+                        .error())
+                .isNotEmpty();
+            refuseRelocations(site, false);
+            assertThat(hasStatistics(site, name)).as(name + " after an undone rename").isTrue();
+          }
           site.run(
               "alter table " + name + " rename to new_" + name,
               create,
@@ -61,5 +71,18 @@ final class RenamedStatisticsTest {
     request.setEngine("hive");
     return site.metastore.get_partitions_statistics_req(request).getPartStats().values().stream()
         .anyMatch(columns -> !columns.isEmpty());
+  }
+
+  private static void refuseRelocations(CatalogServer site, boolean refuses) {
+    site.server
+        .metastore()
+        .beforeCall(
+            "alter_partitions_with_environment_context",
+            () -> {
+              if (refuses) {
+                refuseRelocations(site, true);
+                throw new IllegalStateException("refused by the test");
+              }
+            });
   }
 }

@@ -214,8 +214,8 @@ public record DirectoryMoves(
       if (ServiceFailures.isRefusal(e)) {
         ChangeGate.current().beginRollback();
         relocatePartitions(move.newTableName(), move.newLocation(), move.oldLocation());
-        tableEditor.renameWithoutMovingDirectory(
-            move.newTableName(), move.table(), move.hdfsUser(), Optional.of(move.oldLocation()));
+        new TwoStepRename(catalog, tableEditor)
+            .renameBack(move.newTableName(), move.table(), move.hdfsUser(), move.oldLocation());
       }
       throw e;
     }
@@ -289,6 +289,20 @@ public record DirectoryMoves(
                                 && isSameLocation(table.location(), move.oldLocation()))))
             .isPresent()) {
       new TwoStepRename(catalog, tableEditor).undoFirstStep(move.table(), move.oldLocation());
+      isOldRegistered = true;
+    }
+    if (!isNewRegistered
+        && !isOldRegistered
+        && catalog
+            .table(move.newTableName())
+            .filter(
+                table ->
+                    table.kind() == TableKind.MANAGED_TABLE
+                        && isSameLocation(table.location(), move.oldLocation()))
+            .isPresent()) {
+      // The rename was being undone, and only the first step of that was made.
+      new TwoStepRename(catalog, tableEditor)
+          .renameBack(move.newTableName(), move.table(), move.hdfsUser(), move.oldLocation());
       isOldRegistered = true;
     }
     if (!isNewRegistered && !isOldRegistered) {

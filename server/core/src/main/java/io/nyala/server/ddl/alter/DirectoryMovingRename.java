@@ -174,16 +174,9 @@ final class DirectoryMovingRename {
                             >= 0));
   }
 
-  /** Renames the metastore's entry. The client for Hive 3 removes the partitions' statistics. */
   private void renameEntry(
       StatementContext context, TableSnapshot table, TableName target, Optional<String> location) {
-    if (table.isPartitioned()
-        && table.has(TableCapability.HIVE_PARTITIONS)
-        && !catalog.isHive3(table.name().database())) {
-      new TwoStepRename(catalog, tableEditor).rename(table, target, context.user(), location);
-    } else {
-      tableEditor.renameWithoutMovingDirectory(table.name(), target, context.user(), location);
-    }
+    new TwoStepRename(catalog, tableEditor).rename(table, target, context.user(), location);
   }
 
   private void moveAndRename(StatementContext context, TableSnapshot table, DirectoryMove move) {
@@ -236,8 +229,8 @@ final class DirectoryMovingRename {
           table.name(),
           failure,
           () ->
-              tableEditor.renameWithoutMovingDirectory(
-                  target, table.name(), context.user(), Optional.of(table.location())));
+              new TwoStepRename(catalog, tableEditor)
+                  .renameBack(target, table.name(), context.user(), table.location()));
       throw failure;
     }
   }

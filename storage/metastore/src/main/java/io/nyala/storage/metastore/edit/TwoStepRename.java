@@ -1,13 +1,15 @@
 package io.nyala.storage.metastore.edit;
 
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import java.util.Optional;
 
-/** Renames a partitioned table whose directory the metastore must not move. */
+/** Renames a table whose directory the metastore must not move. */
 public record TwoStepRename(MetastoreCatalog catalog, TableEditor editor) {
   /**
    * Like {@link TableEditor#renameWithoutMovingDirectory}, but the column statistics of partitions
@@ -17,6 +19,13 @@ public record TwoStepRename(MetastoreCatalog catalog, TableEditor editor) {
    */
   public void rename(TableSnapshot source, TableName to, String user, Optional<String> location) {
     TableName from = source.name();
+    if (!source.isPartitioned()
+        || !source.has(TableCapability.HIVE_PARTITIONS)
+        || catalog.isHive3(from.database())) {
+      // The client for Hive 3 removes the partitions' statistics.
+      editor.renameWithoutMovingDirectory(from, to, user, location);
+      return;
+    }
     boolean isExternal = source.kind() == TableKind.EXTERNAL_TABLE;
     try {
       editor.prepare(
@@ -53,6 +62,15 @@ public record TwoStepRename(MetastoreCatalog catalog, TableEditor editor) {
     } finally {
       catalog.invalidate(to);
     }
+  }
+
+  /** Gives a renamed table its former name and location. */
+  public void renameBack(TableName name, TableName former, String user, String location) {
+    rename(
+        catalog.table(name).orElseThrow(() -> HiveErrors.tableNotFound(name)),
+        former,
+        user,
+        Optional.of(location));
   }
 
   /** Undoes the first change of {@link #rename}, if it was made. */
