@@ -265,4 +265,21 @@ final class WriteMarksTest {
 
     assertThat(admin.marks(table)).isEqualTo(Map.of("m", "2"));
   }
+
+  @Test
+  void aRenameInAnotherEngineStopsWritesInAMetastoreWithoutTableIds() throws Exception {
+    String table = create(Kind.PLAIN);
+    server.metastore().table("default", table).unsetId();
+    assertThat(insert(table, 1, FIRST)).isEmpty();
+
+    server
+        .storage()
+        .editors()
+        .tableEditor()
+        .rename(new TableName("default", table), new TableName("default", "by_spark"), "");
+
+    assertThat(insert("by_spark", 1, FIRST)).contains("give it its former name");
+    run("alter table by_spark rename to " + table);
+    assertThat(admin.marks(table)).isEqualTo(Map.of("m", "1"));
+  }
 }

@@ -53,6 +53,12 @@ public final class TableMarks {
   public static final String CLAIM_PARAMETER = "_meta.nyala.claim";
 
   /**
+   * Says that a table without an id has marks. Its value is the table's creation time, so a copy of
+   * the parameter means nothing in a later table.
+   */
+  private static final String HAS_MARKS_PARAMETER = "nyala.has.positions";
+
+  /**
    * How long a statement waits for another write's pending claim. After that time, the statement
    * completes or rolls back that write.
    */
@@ -111,7 +117,8 @@ public final class TableMarks {
       return Map.of();
     }
     LockWait wait = LockWait.startingNow(MetastoreLocks.LOCK_TIMEOUT_MILLIS);
-    return awaitUnclaimedVersion(name, tableKeyOf(loadTable(name)), Set.of(), wait, cancellation)
+    return awaitUnclaimedVersion(
+            name, tableKeyOf(loadWithMarks(name)), Set.of(), wait, cancellation)
         .marks();
   }
 
@@ -121,7 +128,7 @@ public final class TableMarks {
     requireTableSupportsMarks(table);
     TableName name = table.name();
     commitSteps.requireCanCreateFiles(table.location(), hdfsUser);
-    String key = tableKeyOf(loadTable(name));
+    String key = tableKeyOf(loadForChange(name));
     LockWait wait = LockWait.startingNow(MetastoreLocks.LOCK_TIMEOUT_MILLIS);
     MarkVersion current = awaitUnclaimedVersion(name, key, Set.of(), wait, cancellation);
     Map<String, String> changed = marks.applyTo(name, current.marks());
@@ -162,7 +169,7 @@ public final class TableMarks {
       return () -> {};
     }
     Table table = loadTable(name);
-    if (table.isSetId() || catalog.loadTable(target) != null) {
+    if (table.isSetId() || !hasLog(table) || catalog.loadTable(target) != null) {
       return () -> {};
     }
     LockWait wait = LockWait.startingNow(MetastoreLocks.LOCK_TIMEOUT_MILLIS);
@@ -178,7 +185,7 @@ public final class TableMarks {
     renamed.setDbName(target.database());
     renamed.setTableName(target.table());
     MarkVersion former = markLog.current(tableKeyOf(renamed));
-    if (!former.marks().equals(marks)) {
+    if (former.number() == 0 || !former.marks().equals(marks)) {
       append(name, tableKeyOf(renamed), former, marks);
     }
     return () -> delete(table);
@@ -193,6 +200,42 @@ public final class TableMarks {
           table.getTableName(),
           e.getMessage());
     }
+  }
+
+  /** Loads a table, and fails if another engine's rename has separated it from its marks. */
+  private Table loadWithMarks(TableName name) {
+    Table table = loadTable(name);
+    if (announcesMarks(table) && !hasLog(table)) {
+      throw new NyalaException(
+          ErrorCode.LANDING_INTERRUPTED,
+          "Cannot find the exactly-once records (such as Kafka offsets) of "
+              + name
+              + ". If another engine has renamed the table, give it its former name, and then rename it in Nyala. To begin without the records, unset the table property "
+              + HAS_MARKS_PARAMETER);
+    }
+    return table;
+  }
+
+  private Table loadForChange(TableName name) {
+    Table table = loadWithMarks(name);
+    if (!table.isSetId() && !announcesMarks(table)) {
+      boolean unused =
+          hasLog(table)
+              || markLog.tryAppend(
+                  tableKeyOf(table), new MarkVersion(1, Map.of(), Optional.empty()));
+      editor.alterParameters(
+          name, "", Map.of(HAS_MARKS_PARAMETER, Integer.toString(table.getCreateTime())));
+    }
+    return table;
+  }
+
+  private static boolean announcesMarks(Table table) {
+    return Integer.toString(table.getCreateTime())
+        .equals(table.getParameters().get(HAS_MARKS_PARAMETER));
+  }
+
+  private boolean hasLog(Table table) {
+    return markLog.current(tableKeyOf(table)).number() > 0;
   }
 
   private Table loadTable(TableName name) {
@@ -262,7 +305,7 @@ public final class TableMarks {
    * StagedWrite#attachMarkUpdate}. The caller holds a writer's lock on the table.
    */
   Update prepareUpdate(TableName name, WriteMarks marks) {
-    return new Update(name, loadTable(name), marks);
+    return new Update(name, loadForChange(name), marks);
   }
 
   /** The change of marks that one write commits. */
