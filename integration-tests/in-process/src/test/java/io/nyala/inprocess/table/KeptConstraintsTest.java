@@ -264,6 +264,56 @@ final class KeptConstraintsTest {
   }
 
   @Test
+  void namesakesThatAnotherEngineAddsDuringADropAreRestored() {
+    admin.run(
+        "create table late_parent (a int primary key disable)",
+        "create table other_parent (a int primary key disable)",
+        "create table newcomer (a int, b int, c int)",
+        "create table early (a int constraint late_n not null, b int constraint late_d default 5,"
+            + " c int constraint late_c check (c > 0), constraint late_p primary key (a, b) disable,"
+            + " constraint late_u unique (c) disable,"
+            + " constraint late_f foreign key (a) references late_parent(a) disable)");
+    List<Constraint> added =
+        stored("early").stream()
+            .map(
+                each ->
+                    new Constraint(
+                        each.kind(),
+                        each.name(),
+                        each.columns(),
+                        each.referencedTable()
+                            .map(parent -> new TableName("default", "other_parent")),
+                        each.referencedColumns(),
+                        each.expression(),
+                        each.enabled(),
+                        each.rely()))
+            .toList();
+    TableName name = new TableName("default", "early");
+    MetastoreCatalog catalog = server.storage().catalog().metastore();
+
+    catalog
+        .constraints()
+        .dropTables(
+            Set.of(name),
+            () -> {
+              added.forEach(
+                  each ->
+                      server
+                          .storage()
+                          .editors()
+                          .constraints()
+                          .add(new TableName("default", "newcomer"), each));
+              catalog
+                  .router()
+                  .callAtMostOnce(
+                      name, "drop", MetastoreCall.of(c -> c.drop_table("default", "early", false)));
+              assertThat(stored("newcomer")).isEmpty();
+            });
+
+    assertThat(stored("newcomer")).hasSize(6).isEqualTo(added);
+  }
+
+  @Test
   void namesakesAreRestoredAfterACrash() throws Exception {
     String columns = " (a int constraint crashed_n not null)";
     admin.run("create table victim" + columns, "create table culprit" + columns);

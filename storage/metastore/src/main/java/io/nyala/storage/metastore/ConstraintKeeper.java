@@ -22,6 +22,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.jspecify.annotations.Nullable;
@@ -45,9 +46,13 @@ public final class ConstraintKeeper {
   private final MetastoreCatalog catalog;
   private final ConstraintStore store;
   private final ConstraintNameIndex index;
+  private final EventHistory events;
   private final ReentrantLock localLock = new ReentrantLock();
   private volatile Optional<ConstraintJournal> journal = Optional.empty();
   private long workStartNanos; // guarded by localLock
+
+  /** The end of the notification log before the current change. Guarded by localLock. */
+  private long workStartEvent;
 
   /** What the searches of the current change have found. Guarded by localLock. */
   private final Map<String, List<DeclaredConstraint>> usersOfNames = new HashMap<>();
@@ -55,6 +60,7 @@ public final class ConstraintKeeper {
   ConstraintKeeper(MetastoreCatalog catalog, BooleanSupplier awaitEvents) {
     this.catalog = catalog;
     this.store = new ConstraintStore(catalog.router());
+    this.events = new EventHistory(catalog.router().client());
     this.index =
         new ConstraintNameIndex(
             catalog.router().client(),
@@ -249,13 +255,38 @@ public final class ConstraintKeeper {
   private void keepNamesakes(
       List<DeclaredConstraint> dropped, Predicate<DeclaredConstraint> isOwn, Runnable drop) {
     List<DeclaredConstraint> namesakes = findNamesakes(dropped, isOwn);
-    if (namesakes.isEmpty()) {
-      drop.run();
-      return;
+    Optional<ConstraintNote> note = noteOf(dropped, namesakes);
+    try {
+      drop.run(); // A failed call may still take effect, so its note stays for recovery.
+      note.ifPresent(this::settleOrDefer);
+    } finally {
+      restoreLateNamesakes(dropped, isOwn.or(each -> each.isNamedIn(namesakes)));
     }
-    ConstraintNote note = begin(dropped.get(0).table(), List.of(), namesakes, namesakes);
-    drop.run(); // A failed call may still take effect, so its note stays for recovery.
-    settleOrDefer(note);
+  }
+
+  private Optional<ConstraintNote> noteOf(
+      List<DeclaredConstraint> dropped, List<DeclaredConstraint> namesakes) {
+    return namesakes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(begin(dropped.get(0).table(), List.of(), namesakes, namesakes));
+  }
+
+  /** Restores, from their events, the namesakes that other engines have added since the search. */
+  private void restoreLateNamesakes(
+      List<DeclaredConstraint> dropped, Predicate<DeclaredConstraint> isKnown) {
+    Set<String> names = dropped.stream().map(DeclaredConstraint::name).collect(Collectors.toSet());
+    try {
+      if (localLock.isHeldByCurrentThread() && mayHaveNamesakes(dropped)) {
+        List<DeclaredConstraint> late =
+            events.constraintsSince(workStartEvent).stream()
+                .filter(each -> names.contains(each.name()) && !isKnown.test(each))
+                .distinct()
+                .toList();
+        noteOf(dropped, late).ifPresent(this::settleOrDefer);
+      }
+    } catch (NyalaException e) {
+      LOG.warn("Cannot look for new constraints with the names {}: {}", names, e.getMessage());
+    }
   }
 
   /** Stores a note, unless the metastore refuses to add constraints. The caller holds the lock. */
@@ -476,6 +507,7 @@ public final class ConstraintKeeper {
     try {
       lockId = files.lock(waitMillis);
       workStartNanos = System.nanoTime();
+      workStartEvent = events.position();
       // Without locks, the work of another coordinator always counts as running.
       boolean isSettled = true;
       for (ConstraintNote note : notesOn(tables)) {

@@ -440,7 +440,10 @@ public final class ConstraintStore {
     if (!router.isInMetastore(table)) {
       return List.of();
     }
-    SQLAllTableConstraints all = fetchConstraints(table);
+    return assemble(fetchConstraints(table));
+  }
+
+  static List<Constraint> assemble(SQLAllTableConstraints all) {
     ConstraintAssembler parts = new ConstraintAssembler();
     sortByPosition(all.getPrimaryKeys(), SQLPrimaryKey::getKey_seq)
         .forEach(
