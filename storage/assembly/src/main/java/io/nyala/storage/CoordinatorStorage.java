@@ -19,6 +19,7 @@ import io.nyala.storage.commit.TableCreationRollback;
 import io.nyala.storage.commit.TableMarks;
 import io.nyala.storage.commit.UnfinishedCommits;
 import io.nyala.storage.commit.UploadZones;
+import io.nyala.storage.commit.WithdrawnPartitions;
 import io.nyala.storage.commit.WriteTransactionService;
 import io.nyala.storage.commit.log.CommitLog;
 import io.nyala.storage.compaction.CompactionServices;
@@ -105,6 +106,7 @@ public final class CoordinatorStorage implements AutoCloseable {
   private final WriterTransactions acidWriterTransactions;
   private final AcidWriter acidWriter;
   private final DeferredDeletions deferredDeletions;
+  private final WithdrawnPartitions withdrawnPartitions;
   private final InterruptedChanges interruptedChanges;
   private final CatalogEditors editors;
   private final CommitServices commits;
@@ -181,6 +183,7 @@ public final class CoordinatorStorage implements AutoCloseable {
             config.impersonation().permissionDeniedTimeoutMillis(), System::nanoTime);
     RunningWorkTracker work = new RunningWorkTracker(locks, coordinator);
     this.deferredDeletions = new DeferredDeletions(hdfs, catalog, locks, work, refusals);
+    this.withdrawnPartitions = new WithdrawnPartitions(catalog, hdfs);
     CatalogEditor catalogEditor =
         new CatalogEditor(
             metastoreClient,
@@ -405,6 +408,7 @@ public final class CoordinatorStorage implements AutoCloseable {
     int unused = writeTransactions.recover();
     catalog.commitLog().deleteAbandonedTemporaryFiles();
     deferredDeletions.retryDeletions();
+    withdrawnPartitions.recover(editors.catalogEditor());
     temporaryMetastore.removeUnusedDirectories();
     files.uploads().removeUnused();
     interruptedChanges.outcomeNoteFiles().purgeOldNotes();

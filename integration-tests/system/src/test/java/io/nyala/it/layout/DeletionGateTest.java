@@ -54,6 +54,7 @@ final class DeletionGateTest {
               "ConstraintJournal",
               "DeferredDeletions",
               "MarkLog",
+              "WithdrawnPartitions",
               "SessionMarkers",
               "TemporaryLocations",
               // Other directories that only the server writes.

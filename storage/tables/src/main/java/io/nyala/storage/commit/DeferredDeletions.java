@@ -146,8 +146,10 @@ public final class DeferredDeletions implements LaterDeletions {
     }
     String ofTable = RemainingFiles.noteSuffix(name);
     String ofDatabase = RemainingFiles.noteSuffix(new TableName(name.database(), ""));
+    List<Path> notes = listNotes("");
+    new WithdrawnPartitions(catalog, hdfs).forgetRegistered(name, notes);
     boolean hasFound = false;
-    for (Path note : listNotes(RemainingFiles.NOTE_SUFFIX)) {
+    for (Path note : notes) {
       if (!note.getName().endsWith(ofTable) && !note.getName().endsWith(ofDatabase)) {
         continue;
       }

@@ -257,13 +257,21 @@ public record MetastoreCommitCatalog(
     }
     Optional<TableSnapshot> currentTable = currentTable(table);
     if (currentTable.isPresent()) {
-      dropAdoptingPartitions(record, change);
-      new PartitionRollback(
-              catalog.metastore(), editor, userHdfs, catalog.commitLog().wantedPartitions())
-          .drop(
-              record,
+      List<PartitionChange> added =
+          partitions.stream().filter(PartitionChange::isNewPartition).toList();
+      new WithdrawnPartitions(catalog, userHdfs)
+          .dropAndWatch(
               currentTable.get(),
-              toNewPartitions(partitions.stream().filter(PartitionChange::isNewPartition)));
+              added.stream().map(PartitionChange::name).toList(),
+              () -> {
+                dropAdoptingPartitions(record, change);
+                new PartitionRollback(
+                        catalog.metastore(),
+                        editor,
+                        userHdfs,
+                        catalog.commitLog().wantedPartitions())
+                    .drop(record, currentTable.get(), toNewPartitions(added.stream()));
+              });
       PartitionFormats.revert(editor, table, partitions);
       statisticsWriter.clearRowCounts(
           table,

@@ -15,6 +15,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.storage.commit.DirectoryMoves;
 import io.nyala.storage.commit.MetastoreCommitCatalog;
+import io.nyala.storage.commit.WithdrawnPartitions;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.DdlRollback;
@@ -142,10 +143,11 @@ record RepairStatement(
         .announceAndRun(
             table.name(),
             wanted,
-            () -> addAndDrop(editor, table, List.copyOf(added.values()), dropped));
+            () -> addAndDrop(hdfs, editor, table, List.copyOf(added.values()), dropped));
   }
 
-  private static void addAndDrop(
+  private void addAndDrop(
+      HdfsAccess hdfs,
       CatalogEditor editor,
       TableSnapshot table,
       List<CatalogEditor.NewPartition> added,
@@ -157,10 +159,14 @@ record RepairStatement(
         editor.unregisterAllOrNone(table.name(), dropped);
       }
     } catch (NyalaException e) {
+      List<String> names = List.copyOf(addedNames);
       DdlRollback.undo(
           table.name(),
           e,
-          () -> editor.dropPartitionsKeepingFiles(table.name(), List.copyOf(addedNames)));
+          () ->
+              new WithdrawnPartitions(catalog, hdfs)
+                  .dropAndWatch(
+                      table, names, () -> editor.dropPartitionsKeepingFiles(table.name(), names)));
       throw e;
     }
   }

@@ -193,6 +193,7 @@ record TableDrops(
     if (isInMemory(name)) {
       sendPartitionDrops(name, names, deleteData && findSharers(name));
     } else if (!deleteData) {
+      later.settle(name, directory -> false); // Recovery must not add them again.
       dropAllOrNone(name, names, false);
     } else {
       List<String> keys = table.partitionColumns().stream().map(Column::name).toList();
