@@ -387,7 +387,8 @@ public final class ConstraintKeeper {
    */
   private boolean isObsolete(DeclaredConstraint declared) {
     Constraint constraint = declared.constraint();
-    return !hasColumns(declared.table(), constraint.columns())
+    return declared.refersToOwnTable()
+        || !hasColumns(declared.table(), constraint.columns())
         || (declared.isForeignKey()
             && !(hasColumns(
                     constraint.referencedTable().orElseThrow(), constraint.referencedColumns())

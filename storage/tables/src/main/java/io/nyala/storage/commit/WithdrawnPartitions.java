@@ -2,11 +2,9 @@ package io.nyala.storage.commit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.spi.security.Sha256;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.EventHistory;
 import io.nyala.storage.metastore.client.CatalogOverlay;
@@ -23,12 +21,15 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hive.metastore.api.Partition;
@@ -41,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * the partitions when a job begins, takes no lock, and later adds only those that were missing. Its
  * rows would stay invisible.
  *
- * <p>A note lists the dropped partitions of a table for a day, each with a hash of its files.
- * Thread-safe; blocks on the metastore and the NameNode.
+ * <p>A note lists the dropped partitions of a table for a day, with the fingerprints of their
+ * files. Thread-safe; blocks on the metastore and the NameNode.
  */
 public record WithdrawnPartitions(Catalog catalog, HdfsAccess hdfs) {
   private static final Logger LOG = LoggerFactory.getLogger(WithdrawnPartitions.class);
@@ -52,57 +53,79 @@ public record WithdrawnPartitions(Catalog catalog, HdfsAccess hdfs) {
   /** A writer that has not seen the partition gets this time to add it itself. */
   private static final Duration QUIET_TIME = Duration.ofMinutes(10);
 
-  private record Entry(String name, String location, String files) {}
+  private record Entry(String name, String location, Set<Long> files) {}
 
   private record Note(
       TableName table,
-      int tableTime,
+      String identity,
       String hdfsUser,
       long millis,
       long event,
       List<Entry> entries) {
     Note with(List<Entry> rest) {
-      return new Note(table, tableTime, hdfsUser, millis, event, rest);
+      return new Note(table, identity, hdfsUser, millis, event, rest);
     }
   }
 
   /** Runs a rollback, and watches those of the named partitions that it drops. */
   public void dropAndWatch(TableSnapshot table, List<String> names, Runnable rollback) {
-    List<Entry> entries = new ArrayList<>();
-    if (table.isPartitioned()
-        && !names.isEmpty()
-        && !CatalogOverlay.isActive()
-        && catalog.metastore().router().isInMetastore(table.name())) {
-      for (Partition stored : catalog.metastore().partitionsByNames(table.name(), names)) {
-        PartitionSnapshot partition = MetastoreObjects.toPartitionSnapshot(table, stored);
-        entries.add(
-            new Entry(
-                partition.name(), partition.location(), hash(list(hdfs, partition.location()))));
-      }
-    }
+    Optional<Note> note = Optional.empty();
     try {
-      rollback.run();
-    } finally {
-      watch(table.name(), entries);
+      note = describe(table, names);
+    } catch (NyalaException e) {
+      warnUnwatched(table.name(), e);
+    }
+    // The first note serves after a crash. Recovery discards it if it comes before the drop.
+    Optional<Path> first = note.flatMap(this::write);
+    rollback.run();
+    try {
+      note.ifPresent(all -> write(all.with(unregistered(all.table(), all.entries()))));
+      first.ifPresent(hdfs::delete);
+    } catch (NyalaException e) {
+      warnUnwatched(table.name(), e);
     }
   }
 
-  private void watch(TableName name, List<Entry> entries) {
-    try {
-      Table table = entries.isEmpty() ? null : catalog.metastore().loadTable(name);
-      if (table != null) {
-        write(
+  private Optional<Note> describe(TableSnapshot table, List<String> names) {
+    if (!table.isPartitioned()
+        || names.isEmpty()
+        || CatalogOverlay.isActive()
+        || !catalog.metastore().router().isInMetastore(table.name())) {
+      return Optional.empty();
+    }
+    List<Entry> entries =
+        catalog.metastore().partitionsByNames(table.name(), names).stream()
+            .map(stored -> MetastoreObjects.toPartitionSnapshot(table, stored))
+            .map(one -> new Entry(one.name(), one.location(), fingerprints(hdfs, one.location())))
+            .toList();
+    return entries.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
             new Note(
-                name,
-                table.getCreateTime(),
+                table.name(),
+                identityOf(table.name()),
                 hdfs.user(),
                 System.currentTimeMillis(),
                 events().position(),
-                unregistered(name, entries)));
-      }
-    } catch (NyalaException e) {
-      LOG.warn("If other engines were writing {}, run MSCK REPAIR TABLE: {}", name, e.getMessage());
-    }
+                entries));
+  }
+
+  /** Changes when the table is replaced, moved or converted. */
+  private String identityOf(TableName name) {
+    Table table = catalog.metastore().loadTable(name);
+    return table == null
+        ? ""
+        : Arrays.asList(
+                table.getCreateTime(),
+                table.getSd().getLocation(),
+                table.getPartitionKeysSize(),
+                table.getParameters().get("transactional"))
+            .toString();
+  }
+
+  private static void warnUnwatched(TableName table, Exception cause) {
+    LOG.warn(
+        "If other engines were writing {}, run MSCK REPAIR TABLE: {}", table, cause.getMessage());
   }
 
   /** Continues the work of each note. The coordinator calls this method periodically. */
@@ -134,11 +157,9 @@ public record WithdrawnPartitions(Catalog catalog, HdfsAccess hdfs) {
     if (note == null) {
       return;
     }
-    Table table = catalog.metastore().loadTable(note.table());
+
     List<Entry> rest =
-        table == null
-                || table.getCreateTime() != note.tableTime()
-                || isOlder(note.millis(), LIFETIME)
+        !identityOf(note.table()).equals(note.identity()) || isOlder(note.millis(), LIFETIME)
             ? List.of()
             : remaining.apply(note.with(unregistered(note.table(), note.entries())));
     if (!rest.equals(note.entries())) {
@@ -151,9 +172,7 @@ public record WithdrawnPartitions(Catalog catalog, HdfsAccess hdfs) {
   private List<Entry> restore(Note note, CatalogEditor editor) {
     List<Entry> filled = new ArrayList<>();
     List<Entry> rest = new ArrayList<>();
-    note.entries()
-        .forEach(
-            entry -> (isFilled(hdfs.asUser(note.hdfsUser()), entry) ? filled : rest).add(entry));
+    note.entries().forEach(entry -> (isFilled(note, entry) ? filled : rest).add(entry));
     if (filled.isEmpty()) {
       return rest;
     }
@@ -182,13 +201,19 @@ public record WithdrawnPartitions(Catalog catalog, HdfsAccess hdfs) {
     return rest;
   }
 
-  private static boolean isFilled(HdfsAccess userHdfs, Entry entry) {
-    List<FileStatus> files = list(userHdfs, entry.location());
-    if (files.isEmpty() || hash(files).equals(entry.files())) {
+  private boolean isFilled(Note note, Entry entry) {
+    HdfsAccess userHdfs = hdfs.asUser(note.hdfsUser());
+    if (entry.files().containsAll(fingerprints(userHdfs, entry.location()))) {
       return false;
     }
     FileStatus directory = userHdfs.statusOrNull(new Path(entry.location()));
-    return directory != null && isOlder(directory.getModificationTime(), QUIET_TIME);
+    return directory != null
+        && isOlder(directory.getModificationTime(), QUIET_TIME)
+        && userHdfs
+            .userFiles()
+            .isExclusive(
+                List.of(directory.getPath()),
+                owner -> owner.belongsTo(note.table()) && owner.partitionValues().isEmpty());
   }
 
   private List<Entry> unregistered(TableName table, List<Entry> entries) {
@@ -212,33 +237,32 @@ public record WithdrawnPartitions(Catalog catalog, HdfsAccess hdfs) {
     return System.currentTimeMillis() - millis > age.toMillis();
   }
 
-  private static List<FileStatus> list(HdfsAccess userHdfs, String location) {
+  private static Set<Long> fingerprints(HdfsAccess userHdfs, String location) {
     Path directory = new Path(location);
     try {
-      return List.of(
-          userHdfs
-              .fileSystem(directory)
-              .listStatus(
-                  directory,
-                  file -> !file.getName().startsWith(".") && !file.getName().startsWith("_")));
+      return Stream.of(
+              userHdfs
+                  .fileSystem(directory)
+                  .listStatus(
+                      directory,
+                      file -> !file.getName().startsWith(".") && !file.getName().startsWith("_")))
+          .map(LaterDeletions::fingerprint)
+          .collect(Collectors.toSet());
     } catch (FileNotFoundException e) {
-      return List.of();
+      return Set.of();
     } catch (IOException e) {
       throw HdfsAccess.storageError("list", directory, e);
     }
-  }
-
-  private static String hash(List<FileStatus> files) {
-    return Sha256.hex(files.stream().map(LaterDeletions::fingerprint).sorted().toList().toString());
   }
 
   private static String suffixOf(TableName table) {
     return "." + UUID.nameUUIDFromBytes(table.toString().getBytes(UTF_8)) + SUFFIX;
   }
 
-  private void write(Note note) {
+  /** Only logs a failure, because rollbacks and drops must work when HDFS is full. */
+  private Optional<Path> write(Note note) {
     if (note.entries().isEmpty()) {
-      return;
+      return Optional.empty();
     }
     Path path =
         new Path(catalog.commitLog().directory(), UUID.randomUUID() + suffixOf(note.table()));
@@ -246,7 +270,7 @@ public record WithdrawnPartitions(Catalog catalog, HdfsAccess hdfs) {
     try (DataOutputStream out = new DataOutputStream(bytes)) {
       out.writeUTF(note.table().database());
       out.writeUTF(note.table().table());
-      out.writeInt(note.tableTime());
+      out.writeUTF(note.identity());
       out.writeUTF(note.hdfsUser());
       out.writeLong(note.millis());
       out.writeLong(note.event());
@@ -254,12 +278,17 @@ public record WithdrawnPartitions(Catalog catalog, HdfsAccess hdfs) {
       for (Entry entry : note.entries()) {
         out.writeUTF(entry.name());
         out.writeUTF(entry.location());
-        out.writeUTF(entry.files());
+        out.writeInt(entry.files().size());
+        for (long file : entry.files()) {
+          out.writeLong(file);
+        }
       }
-    } catch (IOException e) {
-      throw HdfsAccess.storageError("write", path, e);
+      catalog.commitLog().writeNote(path, bytes.toByteArray());
+      return Optional.of(path);
+    } catch (IOException | NyalaException e) {
+      warnUnwatched(note.table(), e);
+      return Optional.empty();
     }
-    catalog.commitLog().writeNote(path, bytes.toByteArray());
   }
 
   private Optional<Note> read(Path path) {
@@ -267,13 +296,17 @@ public record WithdrawnPartitions(Catalog catalog, HdfsAccess hdfs) {
       Note note =
           new Note(
               new TableName(in.readUTF(), in.readUTF()),
-              in.readInt(),
+              in.readUTF(),
               in.readUTF(),
               in.readLong(),
               in.readLong(),
               new ArrayList<>());
       for (int left = in.readInt(); left > 0; left--) {
-        note.entries().add(new Entry(in.readUTF(), in.readUTF(), in.readUTF()));
+        Entry entry = new Entry(in.readUTF(), in.readUTF(), new HashSet<>());
+        for (int files = in.readInt(); files > 0; files--) {
+          entry.files().add(in.readLong());
+        }
+        note.entries().add(entry);
       }
       return Optional.of(note);
     } catch (FileNotFoundException e) {
