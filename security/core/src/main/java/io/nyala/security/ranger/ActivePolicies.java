@@ -14,4 +14,8 @@ interface ActivePolicies {
    * setting {@code nyala.policy.max.staleness} allows.
    */
   Optional<PolicyEngine> current();
+
+  default UnrepairedWrites unrepairedWrites() {
+    return UnrepairedWrites.NONE;
+  }
 }

@@ -84,6 +84,7 @@ record CatalogTagPolicies(
     String tag = TagPolicies.nameOf(tagWithSource);
     Optional<PolicyEngine> engine = policies.current();
     if (engine.isEmpty()
+        || policies.unrepairedWrites().coversAnyTag(engine.get(), Set.of(tag))
         || (users.hasUnknownGroups(context.identity())
             && engine.get().denialsOfGroups().coversAnyTag(Set.of(tag)))) {
       return Optional.of(UNKNOWN_POLICY_ID);
@@ -134,6 +135,11 @@ record CatalogTagPolicies(
   public Map<String, String> columnMasks(
       AccessContext context, TableObject table, Map<String, Set<String>> tags) {
     Optional<PolicyEngine> engine = policies.current();
+    if (engine.isPresent()
+        && tags.values().stream()
+            .anyMatch(names -> policies.unrepairedWrites().coversAnyTag(engine.get(), names))) {
+      throw UnrepairedWrites.refusal();
+    }
     if (engine.flatMap(PolicyEngine::tagTables).isEmpty()) {
       return Map.of();
     }

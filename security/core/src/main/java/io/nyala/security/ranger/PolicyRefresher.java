@@ -41,6 +41,8 @@ final class PolicyRefresher implements ActivePolicies, AutoCloseable {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final Thread thread;
   private volatile @Nullable PolicyEngine engine;
+
+  private volatile UnrepairedWrites unrepairedWrites = UnrepairedWrites.NONE;
   private volatile long lastConfirmationMillis;
 
   @GuardedBy("this")
@@ -81,6 +83,15 @@ final class PolicyRefresher implements ActivePolicies, AutoCloseable {
    */
   CompletableFuture<Void> ready() {
     return ready;
+  }
+
+  @Override
+  public UnrepairedWrites unrepairedWrites() {
+    return unrepairedWrites;
+  }
+
+  void setUnrepairedWrites(UnrepairedWrites writes) {
+    unrepairedWrites = writes;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.audit.RightsChangeAudit;
 import io.nyala.security.ranger.client.PolicyAdminClient;
 import io.nyala.security.ranger.client.PolicyWriteJournal;
+import io.nyala.security.ranger.client.PolicyWriteJournal.PendingWrite;
 import io.nyala.security.ranger.client.PublicApiClient;
 import io.nyala.security.ranger.client.RangerRefusals;
 import io.nyala.security.ranger.policy.DelegatedAdministration;
@@ -55,7 +56,7 @@ public final class PrivilegeStore {
   private final RightsChangeAudit audit;
 
   private final PolicyAdminClient adminClient;
-  private final ActivePolicies policies;
+  private final PolicyRefresher policies;
   private final AdministeredPolicies inspection;
   private final BooleanSupplier refreshPolicies;
 
@@ -69,7 +70,7 @@ public final class PrivilegeStore {
    */
   PrivilegeStore(
       PolicyAdminClient adminClient,
-      ActivePolicies policies,
+      PolicyRefresher policies,
       BooleanSupplier refreshPolicies,
       String serviceName,
       AuditLog audit,
@@ -105,6 +106,16 @@ public final class PrivilegeStore {
   /** Sets the journal that the coordinators share. Call it before the first change. */
   public void useJournal(PolicyWriteJournal shared) {
     journal = shared;
+  }
+
+  /** Denies the objects of these writes. Other objects open once their repair is downloaded. */
+  public void denyUntilRepaired(List<PendingWrite> writes) {
+    Set<PendingWrite> denied = new HashSet<>(writes);
+    Set<PendingWrite> earlier = policies.unrepairedWrites().writes();
+    if (!denied.containsAll(earlier) && !refreshPolicies.getAsBoolean()) {
+      denied.addAll(earlier);
+    }
+    policies.setUnrepairedWrites(new UnrepairedWrites(denied));
   }
 
   private PublicApiClient plainClient(UserIdentity user) {

@@ -105,6 +105,9 @@ public final class RangerAccessControl implements AccessControl {
     }
     new DecisionAudit(audit, clock).record(context, verdicts);
     if (firstDenial != null) {
+      if (firstDenial.reason().equals(UnrepairedWrites.REASON)) {
+        throw UnrepairedWrites.refusal();
+      }
       throw engine.isPresent()
           ? accessDeniedError(context.identity(), firstDenial.request(), subqueryRules)
           : policiesUnavailableError();
@@ -119,7 +122,12 @@ public final class RangerAccessControl implements AccessControl {
   @Override
   public boolean isDeniedByPolicy(AccessContext context, AccessRequest request) {
     Verdict verdict = decide(context.identity(), request);
-    return !verdict.allowed() && !verdict.reason().equals(NO_POLICY_MATCHES);
+    return !verdict.allowed()
+        && (!verdict.reason().equals(NO_POLICY_MATCHES)
+            || policies
+                .current()
+                .filter(engine -> policies.unrepairedWrites().covers(engine, request.object()))
+                .isPresent());
   }
 
   @Override
@@ -156,6 +164,14 @@ public final class RangerAccessControl implements AccessControl {
     UserIdentity identity = context.identity();
     TableObject object = new TableObject(database, table);
     denyUnlessPoliciesCanBeEvaluated(engine, identity, object);
+    if (policies.unrepairedWrites().covers(engine, object)) {
+      audit(
+          context,
+          List.of(new AccessRequest(AccessAction.SELECT, object)),
+          false,
+          UnrepairedWrites.REASON);
+      throw UnrepairedWrites.refusal();
+    }
     if (subqueryRules.hasUnknownGroups(identity)
         && engine.filtersAndMasksOfGroups().covers(object)) {
       throw GroupRestrictions.refuse(new DecisionAudit(audit, clock), engine, context, object);
@@ -448,7 +464,8 @@ public final class RangerAccessControl implements AccessControl {
 
   @Override
   public long policyVersion() {
-    return policies.current().map(PolicyEngine::currentVersion).orElse(-1L);
+    long unrepaired = Integer.toUnsignedLong(policies.unrepairedWrites().writes().hashCode());
+    return policies.current().map(engine -> engine.currentVersion() + unrepaired).orElse(-1L);
   }
 
   /** Returns the decision with its reason. Does not write an audit record. */
@@ -473,10 +490,16 @@ public final class RangerAccessControl implements AccessControl {
     }
     Function<AccessRequest, Decision> decisions = engine.decisionsFor(identity);
     boolean hasUnknownGroups = subqueryRules.hasUnknownGroups(identity);
-    return request ->
-        hasUnknownGroups && engine.denialsOfGroups().covers(request.object())
-            ? Verdict.denied(request, policySet, GroupRestrictions.REASON)
-            : decideRequest(decisions, policySet, request);
+    UnrepairedWrites unrepaired = policies.unrepairedWrites();
+    return request -> {
+      Verdict verdict =
+          hasUnknownGroups && engine.denialsOfGroups().covers(request.object())
+              ? Verdict.denied(request, policySet, GroupRestrictions.REASON)
+              : decideRequest(decisions, policySet, request);
+      return verdict.allowed() && unrepaired.covers(engine, request.object())
+          ? Verdict.denied(request, policySet, UnrepairedWrites.REASON)
+          : verdict;
+    };
   }
 
   private static Verdict decideRequest(

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.engine.cluster.VersionedRecords;
+import io.nyala.engine.cluster.zookeeper.ZooKeeperConnection;
+import io.nyala.engine.cluster.zookeeper.ZooKeeperRecords;
 import io.nyala.security.ranger.Grantee;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.restriction.RestrictionEditor;
@@ -12,13 +14,17 @@ import io.nyala.security.restriction.RestrictionTarget;
 import io.nyala.server.provisioning.SharedPolicyWrites;
 import io.nyala.server.rangermock.MockRangerAdmin;
 import io.nyala.server.takeover.InMemoryRecords;
+import io.nyala.server.testing.KerberosZooKeeper;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.TablePolicy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.ranger.plugin.model.RangerPolicy;
+import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Administration where a Ranger Admin differs: its settings, default policies and refusals. */
 final class RangerAdministrationTest {
-  private final VersionedRecords records = new InMemoryRecords().connect();
+  private VersionedRecords records = new InMemoryRecords().connect();
   private Runnable recovery;
   private GrantLab lab;
 
@@ -201,8 +207,6 @@ final class RangerAdministrationTest {
   private void failAfterTheWrite(Runnable write) {
     lab.ranger.failHistory(true);
     assertThatThrownBy(write::run).hasMessageContaining("have overwritten");
-    recovery.run();
-    recovery.run();
     lab.ranger.failHistory(false);
   }
 
@@ -213,6 +217,11 @@ final class RangerAdministrationTest {
     failAfterTheWrite(() -> lab.run("root", "revoke select on sales.t from user ann"));
     lab.run("root", "grant select on sales.t to user ben");
     assertThat(lab.mayReadTable("root", "t")).isTrue();
+    lab.ranger.failHistory(true);
+    recovery.run();
+    recovery.run();
+    assertThat(lab.mayReadTable("root", "t")).isFalse();
+    lab.ranger.failHistory(false);
     recover();
     assertThat(List.of("root", "ann", "ben"))
         .filteredOn(user -> lab.mayReadTable(user, "t"))
@@ -384,5 +393,103 @@ final class RangerAdministrationTest {
     mask("ann", "ben");
     assertThatThrownBy(() -> editor("ben").remove(List.of(), false))
         .hasMessageContaining("may not change");
+  }
+
+  @Test
+  void aRefusedRepairDeniesTheTable(@TempDir Path directory) throws Exception {
+    try (KerberosZooKeeper zooKeeper = new KerberosZooKeeper(directory);
+        ZooKeeperConnection one = zooKeeper.connect("nyala/localhost");
+        ZooKeeperConnection other = zooKeeper.connect("nyala-b");
+        ZooKeeperConnection executor = zooKeeper.connect("nyala-exec")) {
+      recovery =
+          SharedPolicyWrites.attach(
+              new ZooKeeperRecords(one, "policies"), lab.policies.privilegeStore());
+      lab.createWithPolicy(
+          "u", "'*'", "'policyItems': [{'users': ['ben'], 'accesses': [{'type': 'select'}]}]");
+      lab.run("root", "grant all on sales.t to user ann");
+      lab.run("root", "grant all on database sales to user cid with grant option");
+      lab.ranger.editBeforeNextWrite(policy -> policy.withArray("/policyItems/0/users").remove(1));
+      lab.ranger.failHistory(true);
+      lab.assertFails("cid", "revoke select on sales.t from user ann", "have overwritten");
+      lab.ranger.failHistory(false);
+      lab.run("root", "revoke all on database sales from user cid");
+      long version = lab.policies.accessControl().policyVersion();
+
+      records = new ZooKeeperRecords(other, "policies");
+      recovery = SharedPolicyWrites.attach(records, lab.policies.privilegeStore());
+      assertThat(lab.mayReadTable("owner", "t")).isFalse();
+      recovery.run();
+      assertThat(lab.mayReadTable("owner", "t")).isFalse();
+      assertThatThrownBy(() -> cardPolicyOf("owner")).hasMessageContaining("not repaired yet");
+      assertThat(lab.policies.accessControl().policyVersion()).isNotEqualTo(version);
+      assertThat(lab.mayReadTable("ben", "u")).isTrue();
+      String path = "/nyala/coordinators/policies/writes/" + records.list("writes").get(0);
+      assertThat(zooKeeper.server().getZKDatabase().getACL(path, new Stat()))
+          .extracting(entry -> entry.getId().getId())
+          .containsExactlyInAnyOrderElementsOf(KerberosZooKeeper.COORDINATORS);
+      assertThatThrownBy(() -> new ZooKeeperRecords(executor, "policies").list("writes"))
+          .hasMessageContaining("NOAUTH");
+
+      lab.run("root", "grant all on database sales to user cid with grant option");
+      recover();
+      assertThat(List.of("root", "owner", "ann"))
+          .filteredOn(user -> lab.mayReadTable(user, "t"))
+          .containsExactly("root");
+
+      String columns =
+          IntStream.range(0, 1_200)
+              .mapToObj(i -> "'" + i + "c".repeat(1_000) + "'")
+              .collect(Collectors.joining(","));
+      lab.api()
+          .deletePolicy(
+              lab.api().readPolicy(lab.createWithPolicy("wide", columns, "'isEnabled': false")));
+      assertThat(records.list("writes")).isEmpty();
+    }
+  }
+
+  @Test
+  void aRevokeJustBeforeTheRepairStays() {
+    lab.run("root", "grant all on sales.t to user ann");
+    lab.ranger.editBeforeNextWrite(policy -> policy.withArray("/policyItems/0/users").add("ben"));
+    // The REVOKE from ben finds nothing to remove.
+    lab.ranger.editBeforeNextWrite(policy -> {});
+    lab.assertFails("root", "revoke select on sales.t from user ann", "have overwritten");
+    recover();
+    assertThat(lab.mayReadTable("ben", "t")).isFalse();
+    assertThat(lab.mayReadTable("owner", "t")).isTrue();
+  }
+
+  @Test
+  void anUndoneDeletionRestoresNoGrant() {
+    RangerPolicy read =
+        lab.api()
+            .readPolicy(
+                lab.createWithPolicy(
+                    "u",
+                    "'*'",
+                    "'policyItems': [{'users': ['ann'], 'accesses': [{'type': 'select'}]}]"));
+    lab.ranger.editBeforeNextWrite(policy -> policy.put("description", "edited"));
+    assertThatThrownBy(() -> lab.api().deletePolicy(read)).hasMessageContaining("same time");
+    lab.awaitPolicies();
+    assertThat(lab.mayReadTable("ann", "u")).isFalse();
+  }
+
+  @Test
+  void anOverwrittenMaskOutlivesItsPolicy() {
+    mask("root", "ann");
+    maskSimultaneously("ben");
+    failAfterTheWrite(() -> mask("root", "dan"));
+    assertThat(
+            editor("root")
+                .remove(
+                    List.of(
+                        new Grantee(Grantee.Kind.USER, "ann"),
+                        new Grantee(Grantee.Kind.USER, "dan")),
+                    false))
+        .isEmpty();
+    recover();
+    assertThat(List.of("ann", "ben", "dan"))
+        .filteredOn(user -> cardPolicyOf(user).hasOwnRules())
+        .containsExactly("ben");
   }
 }

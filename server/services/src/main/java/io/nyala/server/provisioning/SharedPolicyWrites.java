@@ -8,6 +8,7 @@ import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +21,7 @@ public final class SharedPolicyWrites implements PolicyWriteJournal {
   private final VersionedRecords records;
   private final PrivilegeStore store;
 
-  /** Used only by {@link #recover}. */
+  /** The writes of the latest listing. */
   private List<PendingWrite> seen = List.of();
 
   private SharedPolicyWrites(VersionedRecords records, PrivilegeStore store) {
@@ -32,6 +33,10 @@ public final class SharedPolicyWrites implements PolicyWriteJournal {
   public static Runnable attach(VersionedRecords records, PrivilegeStore store) {
     SharedPolicyWrites writes = new SharedPolicyWrites(records, store);
     store.useJournal(writes);
+    // A restart must not open the objects that the other coordinators deny.
+    if (writes.readJournal()) {
+      store.denyUntilRepaired(writes.seen);
+    }
     return writes::recover;
   }
 
@@ -66,21 +71,30 @@ public final class SharedPolicyWrites implements PolicyWriteJournal {
         .toList();
   }
 
+  private boolean readJournal() {
+    try {
+      seen = list();
+      return true;
+    } catch (RuntimeException e) {
+      LOG.debug("The unfinished writes of policies cannot be listed", e);
+      return false;
+    }
+  }
+
   /** Leaves each write to its own statement for one period. */
   private void recover() {
     List<PendingWrite> earlier = seen;
-    try {
-      seen = list();
-    } catch (RuntimeException e) {
-      LOG.debug("The unfinished writes of policies cannot be listed", e);
+    if (!readJournal()) {
       return;
     }
+    List<PendingWrite> failed = new ArrayList<>();
     for (PendingWrite write : seen.stream().filter(earlier::contains).toList()) {
       try {
         store.actingAs(store.inspection().identityOf(write.user())).recover(write);
       } catch (RuntimeException e) {
+        failed.add(write);
         LOG.error(
-            "The unfinished write {} by {} may have overwritten a change of policy {}, and cannot be recovered yet. Look at the versions after {} in Ranger. Cause: {}",
+            "The unfinished write {} by {} may have overwritten a change of policy {}, and cannot be recovered yet. Its objects may be denied until then. Let that user administer the policy again, or repair it from the versions after {} in Ranger and delete the record in ZooKeeper. Cause: {}",
             write.id(),
             write.user(),
             write.policyId(),
@@ -88,5 +102,6 @@ public final class SharedPolicyWrites implements PolicyWriteJournal {
             e.getMessage());
       }
     }
+    store.denyUntilRepaired(failed);
   }
 }

@@ -3,6 +3,7 @@ package io.nyala.security.ranger.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nyala.security.ranger.client.PolicyWriteJournal.PendingWrite;
 import io.nyala.security.ranger.policy.DelegatedAuthors;
+import io.nyala.security.ranger.policy.PolicyHardening;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicyMerge;
 import io.nyala.spi.error.ErrorCode;
@@ -19,6 +20,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,9 @@ record JournaledPolicyWrites(PublicApiClient api, PolicyWriteJournal journal, St
 
   /** How long a request without an answer may still arrive. */
   private static final Duration MAX_DELAY = Duration.ofHours(1);
+
+  /** Keeps a record far below the megabyte that ZooKeeper accepts. */
+  private static final int MAX_RESOURCES_LENGTH = 100_000;
 
   void update(RangerPolicy policy, String query) {
     PendingWrite write = begin(policy, false);
@@ -61,7 +66,11 @@ record JournaledPolicyWrites(PublicApiClient api, PolicyWriteJournal journal, St
         write,
         () -> {
           Optional<RangerPolicy> lost = lostByDeletion(write);
-          lost.ifPresent(api::createAgain);
+          if (lost.isPresent()) {
+            // A REVOKE since the deletion has found no policy, and has left no trace.
+            logRecovery(write);
+            api.createAgain(PolicyMerge.limitGrants(lost.get(), new RangerPolicy()));
+          }
           return lost.isPresent();
         });
   }
@@ -74,9 +83,27 @@ record JournaledPolicyWrites(PublicApiClient api, PolicyWriteJournal journal, St
             policy.getId(),
             policy.getVersion(),
             isDeletion,
-            System.currentTimeMillis());
+            System.currentTimeMillis(),
+            Objects.toString(policy.getZoneName(), ""),
+            resourcesOf(policy));
     journal.add(write);
     return write;
+  }
+
+  /** Returns the resources of a policy, with * for the lowest levels if the names are too long. */
+  private static List<Map<String, RangerPolicyResource>> resourcesOf(RangerPolicy policy) {
+    PolicyJson.fillAbsentLists(policy);
+    List<Map<String, RangerPolicyResource>> resources =
+        PolicyJson.allResourcesOf(policy).stream()
+            .map(PolicyHardening::widenMacrosToPatterns)
+            .toList();
+    for (String level : List.of("column", "udf", "table", "url", "tag", "database")) {
+      if (PolicyJson.write(resources).length() > MAX_RESOURCES_LENGTH) {
+        resources.forEach(levels -> levels.replace(level, new RangerPolicyResource("*")));
+        resources = resources.stream().distinct().toList();
+      }
+    }
+    return resources;
   }
 
   private <T> T send(PendingWrite write, Supplier<T> request) {
@@ -130,6 +157,14 @@ record JournaledPolicyWrites(PublicApiClient api, PolicyWriteJournal journal, St
     if (!exists(write)) {
       if (write.isDeletion()) {
         lostByDeletion(write).ifPresent(lost -> restoreRestrictions(write, lost));
+      } else {
+        List<RangerPolicy> versions = versionsFrom(write, write.version());
+        if (!versions.isEmpty()) {
+          RangerPolicy last = versions.get(versions.size() - 1);
+          merge(write, versions)
+              .map(merged -> PolicyMerge.apply(merged, last, withoutRestrictions(last)))
+              .ifPresent(lost -> restoreRestrictions(write, lost));
+        }
       }
       isFinished = true;
     } else {
@@ -146,33 +181,40 @@ record JournaledPolicyWrites(PublicApiClient api, PolicyWriteJournal journal, St
 
   /** Stores the changes of all versions together. Returns false after a further overwrite. */
   private boolean replay(PendingWrite write, List<RangerPolicy> versions) {
+    Optional<RangerPolicy> merged = merge(write, versions);
+    if (merged.isEmpty()) {
+      return true;
+    }
+    logRecovery(write);
+    RangerPolicy latest = versions.get(versions.size() - 1);
+    return PolicyMerge.areEquivalent(merged.get(), latest)
+        || put(write, merged.get(), latest.getVersion(), "") == latest.getVersion() + 1;
+  }
+
+  /** Combines the changes of all versions. Empty if the write has overwritten nothing. */
+  private Optional<RangerPolicy> merge(PendingWrite write, List<RangerPolicy> versions) {
     RangerPolicy merged = versions.get(0);
     Set<String> marks = new HashSet<>(List.of("", markOf(merged)));
     boolean hasOverwritten = false;
-    boolean isOwn = false;
+    boolean hasLaterChange = false;
     for (int i = 1; i < versions.size(); i++) {
       String mark = markOf(versions.get(i));
       // Ranger's own changes keep the options, and are based on the preceding version.
       boolean isMarked = marks.add(mark) && mark.matches("\\S+ \\d{1,9}");
       long preceding = write.version() + i - 1;
       long base = isMarked ? Long.parseLong(mark.substring(mark.indexOf(' ') + 1)) : preceding;
-      isOwn = isMarked && mark.startsWith(write.id());
+      boolean isOwn = isMarked && mark.startsWith(write.id());
       hasOverwritten |= isOwn && base != preceding;
       RangerPolicy before =
           base == preceding ? versions.get(i - 1) : readVersion(write, base).orElseThrow();
-      merged = PolicyMerge.apply(merged, before, versions.get(i));
+      RangerPolicy next = PolicyMerge.apply(merged, before, versions.get(i));
+      // A later REVOKE of an overwritten grant leaves no difference in the history. So neither this
+      // merge nor an earlier attempt to repair may restore grants after a later change.
+      hasLaterChange |= hasOverwritten && !isOwn;
+      merged =
+          hasLaterChange ? PolicyMerge.limitGrants(next, isOwn ? merged : versions.get(i)) : next;
     }
-    if (!hasOverwritten) {
-      return true;
-    }
-    logRecovery(write);
-    RangerPolicy latest = versions.get(versions.size() - 1);
-    if (!isOwn) {
-      // A later REVOKE of an overwritten grant has left no difference in the history.
-      merged = PolicyMerge.limitGrants(merged, latest);
-    }
-    return PolicyMerge.areEquivalent(merged, latest)
-        || put(write, merged, latest.getVersion(), "") == latest.getVersion() + 1;
+    return hasOverwritten ? Optional.of(merged) : Optional.empty();
   }
 
   /** Restores no grants, because somebody else may have deleted the policy on purpose. */
@@ -193,14 +235,18 @@ record JournaledPolicyWrites(PublicApiClient api, PolicyWriteJournal journal, St
       api.createAgain(lost);
       return;
     }
-    RangerPolicy empty = PolicyJson.copy(lost, RangerPolicy.class);
+    RangerPolicy merged = PolicyMerge.apply(successor.get(), withoutRestrictions(lost), lost);
+    DelegatedAuthors.requireConfirmationIfMarked(lost, merged);
+    update(merged, "");
+  }
+
+  private static RangerPolicy withoutRestrictions(RangerPolicy policy) {
+    RangerPolicy empty = PolicyJson.copy(policy, RangerPolicy.class);
     empty.setDenyPolicyItems(List.of());
     empty.setAllowExceptions(List.of());
     empty.setDataMaskPolicyItems(List.of());
     empty.setRowFilterPolicyItems(List.of());
-    RangerPolicy merged = PolicyMerge.apply(successor.get(), empty, lost);
-    DelegatedAuthors.requireConfirmationIfMarked(lost, merged);
-    update(merged, "");
+    return empty;
   }
 
   private static void logRecovery(PendingWrite write) {

@@ -1,8 +1,10 @@
 package io.nyala.security.ranger.client;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 
 /**
  * Holds the writes to a Ranger Admin that may have overwritten another change. Thread-safe. The
@@ -13,9 +15,17 @@ public interface PolicyWriteJournal {
    * The update or deletion of a policy. Its JSON is a stored format.
    *
    * @param version the version of the policy that the writer has read
+   * @param resources what to deny in the zone while the write cannot be recovered
    */
   record PendingWrite(
-      String id, String user, long policyId, long version, boolean isDeletion, long startMillis) {}
+      String id,
+      String user,
+      long policyId,
+      long version,
+      boolean isDeletion,
+      long startMillis,
+      String zone,
+      List<Map<String, RangerPolicyResource>> resources) {}
 
   void add(PendingWrite write);
 

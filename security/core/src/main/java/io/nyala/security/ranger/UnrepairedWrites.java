@@ -1,0 +1,93 @@
+package io.nyala.security.ranger;
+
+import io.nyala.security.ranger.client.PolicyWriteJournal.PendingWrite;
+import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.SecurableObject;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.apache.ranger.plugin.model.RangerPolicy;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
+
+/**
+ * The writes to a Ranger Admin whose recovery has failed. They may have overwritten a revocation or
+ * restriction, so the objects of their policies are denied to everybody.
+ */
+record UnrepairedWrites(Set<PendingWrite> writes) {
+  static final UnrepairedWrites NONE = new UnrepairedWrites(Set.of());
+  static final String REASON = "a policy may have lost a simultaneous change";
+
+  boolean covers(PolicyEngine engine, SecurableObject object) {
+    for (PendingWrite write : writes) {
+      if (write.resources().stream().anyMatch(levels -> names(engine, write, levels, object))
+          && mayHaveLostChange(engine, write)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean coversAnyTag(PolicyEngine engine, Set<String> tags) {
+    return writes.stream()
+        .filter(
+            write ->
+                write.resources().stream()
+                    .anyMatch(levels -> scopeOf(engine, levels).coversAnyTag(tags)))
+        .anyMatch(write -> mayHaveLostChange(engine, write));
+  }
+
+  private static boolean names(
+      PolicyEngine engine,
+      PendingWrite write,
+      Map<String, RangerPolicyResource> levels,
+      SecurableObject object) {
+    Object url = PolicyEngine.toRangerResource(object).get("url");
+    RangerPolicyResource urls = levels.get("url");
+    if (url != null
+        && urls != null
+        && !Boolean.TRUE.equals(urls.getIsExcludes())
+        && urls.getValues().stream()
+            .map(pattern -> pathOf(pattern.replaceFirst("[*?{$].*", "")))
+            .noneMatch(pathOf(url.toString())::startsWith)) {
+      return false;
+    }
+    return scopeOf(engine, levels).covers(object)
+        && (levels.containsKey("tag") || write.zone().equals(engine.zoneOf(object)));
+  }
+
+  private static String pathOf(String url) {
+    return url.replaceFirst("^[^/]*//[^/]*", "").replaceFirst("/$", "").toLowerCase(Locale.ROOT);
+  }
+
+  private static GroupRestrictions scopeOf(
+      PolicyEngine engine, Map<String, RangerPolicyResource> levels) {
+    RangerPolicy policy = new RangerPolicy();
+    policy.setResources(levels);
+    PolicyJson.fillAbsentLists(policy);
+    return new GroupRestrictions(List.of(policy), engine.policySet().tags());
+  }
+
+  /**
+   * An overwrite takes two versions, so an outage in the middle of a lone update denies nothing.
+   */
+  private static boolean mayHaveLostChange(PolicyEngine engine, PendingWrite write) {
+    return engine.policySet().allPolicies().stream()
+        .noneMatch(
+            policy ->
+                Long.valueOf(write.policyId()).equals(policy.getId())
+                    && policy.getVersion() != null
+                    && policy.getVersion() <= write.version() + 1);
+  }
+
+  /** Returns an error without the object's name, which a view may hide. */
+  static NyalaException refusal() {
+    return new NyalaException(
+        ErrorCode.ACCESS_DENIED,
+        "Permission denied: "
+            + REASON
+            + " in Ranger, and is not repaired yet. Retry later, or ask an administrator to look for 'cannot be recovered yet' in the coordinator's log");
+  }
+}
