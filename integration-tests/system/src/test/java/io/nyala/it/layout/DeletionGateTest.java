@@ -120,8 +120,9 @@ final class DeletionGateTest {
               "MetastoreCommits",
               "Hive3CompatibleClient"),
           new Gate(
-              "io\\.nyala\\..*\\.TableEditor",
+              "io\\.nyala\\..*\\.(TableEditor|TwoStepRename)",
               "rename.*|exchange.*",
+              "TwoStepRename",
               // They have the approval of UserFiles.
               "DirectoryMovingRename",
               "PartitionMoves",
