@@ -171,7 +171,7 @@ public final class CoordinatorStorage implements AutoCloseable {
             commitLog,
             new ReaderTransactions(metastoreClient, locks, user, coordinator),
             ioPools.executorForHost(""));
-    hdfs.useOwners(catalog.metastore().tablesByLocation().ownerSearch());
+    catalog.metastore().tablesByLocation().connect(hdfs);
     catalog
         .metastore()
         .constraints()

@@ -149,6 +149,7 @@ final class InheritedFilesTest {
             "schema.name-mapping.default",
             NameMappingParser.toJson(MappingUtil.create(ice.schema())))
         .commit();
+    run("create external table early (a int) location '~/early'");
     ice.newAppend()
         .appendFile(
             DataFiles.builder(ice.spec())
@@ -158,6 +159,10 @@ final class InheritedFilesTest {
                 .withRecordCount(1)
                 .build())
         .commit();
+    Path manifests = Path.of(ice.currentSnapshot().manifestListLocation().replace("file:", ""));
+    Path hidden = Files.move(manifests, directory.resolve("hidden"));
+    assertRefused("truncate table plain");
+    Files.move(hidden, manifests);
     // This metastore has no notification log, and a location refreshes the index.
     run("create external table unrelated (a int) location '~/unrelated'");
 

@@ -26,6 +26,7 @@ import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.security.TablePolicy;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.workload.PoolShare;
+
 import io.nyala.storage.hdfs.Locations;
 import io.nyala.storage.metastore.TablesByLocation;
 import io.nyala.storage.partition.DataFile;
@@ -38,6 +39,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Gives one statement access to its session, its catalog snapshot and the access policies. The
@@ -107,12 +109,16 @@ public record StatementContext(
       return List.of();
     }
 
+    /** Returns the finder for one statement. */
     static TableFinder of(TablesByLocation tables) {
-      return of(tables, tables::tablesOverlapping);
+      var batches = tables.lookupsOfStatement();
+      return of(tables, batches, location -> batches.get().apply(location));
     }
 
     private static TableFinder of(
-        TablesByLocation tables, Function<String, List<TableName>> lookup) {
+        TablesByLocation tables,
+        Supplier<Function<String, List<TableName>>> batches,
+        Function<String, List<TableName>> lookup) {
       return new TableFinder() {
         @Override
         public List<TableName> apply(String location) {
@@ -126,7 +132,7 @@ public record StatementContext(
 
         @Override
         public TableFinder batch() {
-          return of(tables, tables.batchLookup());
+          return of(tables, batches, batches.get());
         }
       };
     }

@@ -57,10 +57,14 @@ record DeletionOwners(TablesByLocation tables, MetastoreCatalog catalog, Locatio
     if (catalog.usesNotifications()
         || index.isIncomplete()
         || own.filter(found -> mayHaveInherited(found, oldestFileMillis)).isPresent()) {
-      boolean unused = index.refreshCheaply();
+      if (!index.refreshCheaply()) {
+        index.refreshImports();
+      }
     } else if (index.isStarted()) {
       index.refreshForQuery(/* needsDetails= */ false);
+      index.refreshImports();
     }
+    tables.requireKnownImports(directories, name -> true);
     Predicate<DirectoryOwner> objects =
         owner ->
             !isIgnored.test(owner)

@@ -12,6 +12,7 @@ import io.nyala.storage.hdfs.DirectoryOwner.Kind;
 import io.nyala.storage.hdfs.UserFiles;
 import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
+import io.nyala.storage.metastore.location.ImportedDirectories.Doubt;
 import io.nyala.storage.metastore.location.LocationIndex;
 import io.nyala.storage.metastore.location.OwnerMap;
 import io.nyala.storage.metastore.location.RemotePaths;
@@ -94,6 +95,9 @@ public final class SharedData {
     boolean isOrdinary = !isBorrower && directories.size() == 1 && hasDefaultDirectory(table);
     if (!isOrdinary) {
       refresh(isBorrower || index.isIncomplete());
+    }
+    if (isBorrower) {
+      requireKnownImports();
     }
     if (!isTemporary
         && !CatalogOverlay.isActive()
@@ -271,6 +275,17 @@ public final class SharedData {
                     && !TemporaryMetastore.isInOwnDirectory(name, location))
         .distinct()
         .toList();
+  }
+
+  private void requireKnownImports() {
+    Function<OwnerMap, Boolean> hasDoubt =
+        map -> !map.withUnreadImports(Doubt.EVERYWHERE).isEmpty();
+    if (index.read(hasDoubt)) {
+      index.refresh();
+      if (index.read(hasDoubt)) {
+        throw OwnerMap.unknownImportsError();
+      }
+    }
   }
 
   private void refresh(boolean isRequired) {

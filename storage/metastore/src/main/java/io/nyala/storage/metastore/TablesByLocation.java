@@ -15,6 +15,8 @@ import io.nyala.storage.hdfs.UserFiles;
 import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.CatalogWalk;
 import io.nyala.storage.metastore.location.ImportedDirectories;
+import io.nyala.storage.metastore.location.ImportedDirectories.Doubt;
+import io.nyala.storage.metastore.location.ImportedDirectories.Imports;
 import io.nyala.storage.metastore.location.LocationIndex;
 import io.nyala.storage.metastore.location.OwnerMap;
 import io.nyala.storage.metastore.location.TableLocation;
@@ -33,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 
@@ -54,7 +57,7 @@ public final class TablesByLocation {
   private final LocationIndex index;
   private final Function<String, Set<String>> directoryAliases;
   private volatile Map<TableLocation, String> tenantsByPath = Map.of();
-  private volatile ImportedDirectories imports;
+  private volatile ImportedDirectories imports; private volatile Predicate<Path> mayExist = path -> true;
   private volatile long sharingCheckedNanos = System.nanoTime() - RECENT_NANOS;
 
   /**
@@ -73,7 +76,7 @@ public final class TablesByLocation {
     this.imports =
         table -> {
           index.markOutdated(table.name());
-          return Set.of(table.location());
+          return new Imports(Set.of(table.location()), Doubt.NONE);
         };
     index.useImports(table -> imports.of(table));
   }
@@ -83,10 +86,11 @@ public final class TablesByLocation {
     imports = reader;
   }
 
-  /** Returns the lookups for deletions. */
-  public OwnerSearch ownerSearch() {
-    return new DeletionOwners(this, catalog, index);
-  }
+  /** Makes deletions in the file systems ask this class, and lets lookups test for directories. */
+public void connect(HdfsAccess hdfs) {
+hdfs.useOwners(new DeletionOwners(this, catalog, index));
+mayExist = path -> mayExist(hdfs, path);
+}
 
   /** Returns the lookups for queries. */
   public SharedData sharedData() {
@@ -102,6 +106,10 @@ public final class TablesByLocation {
   public List<TableName> tablesOverlapping(String location) {
     requireOutsideExternalCatalogs(location);
     index.refresh();
+    if (index.mayMissChanges()) {
+      index.refreshImports();
+    }
+    requireKnownImports(List.of(new Path(location)), name -> true);
     return knownTablesOverlapping(location);
   }
 
@@ -188,19 +196,46 @@ public final class TablesByLocation {
   }
 
   /**
-   * Returns {@link #tablesOverlapping} for many locations of one statement. Only the first lookup
-   * asks the metastore; later lookups may miss the changes since then.
+   * Returns a source of lookups like {@link #tablesOverlapping} for the rights of one statement.
+   * Each lookup asks the metastore only at its first call. If the index can miss changes, the
+   * statement waits for one complete load at its first location that exists.
    */
-  public Function<String, List<TableName>> batchLookup() {
-    AtomicBoolean isRefreshed = new AtomicBoolean();
-    return location -> {
-      requireOutsideExternalCatalogs(location);
-      if (!isRefreshed.get()) {
-        index.refresh();
-        isRefreshed.set(true);
-      }
-      return knownTablesOverlapping(location);
+  public Supplier<Function<String, List<TableName>>> lookupsOfStatement() {
+    AtomicBoolean isReloaded = new AtomicBoolean();
+    return () -> {
+      AtomicBoolean isRefreshed = new AtomicBoolean();
+      return location -> {
+        requireOutsideExternalCatalogs(location);
+        if (!isRefreshed.get()) {
+          index.refresh();
+          isRefreshed.set(true);
+        }
+        Path path = new Path(location);
+        if (index.mayMissChanges() && !isReloaded.get() && mayExist.test(path)) {
+          index.reload();
+          isReloaded.set(true);
+        }
+        requireKnownImports(List.of(path), name -> mayExist.test(path));
+        return knownTablesOverlapping(location);
+      };
     };
+  }
+
+  private static boolean mayExist(HdfsAccess hdfs, Path path) {
+    try {
+      return hdfs.statusOrNull(path) != null;
+    } catch (NyalaException e) {
+      return true;
+    }
+  }
+
+  /** Refuses directories that a table with unreadable manifests may have imported. */
+  void requireKnownImports(Collection<Path> directories, Predicate<TableName> counts) {
+    if (index.read(map -> map.withUnreadImports(Doubt.EVERYWHERE)).stream().anyMatch(counts)
+        || index.read(map -> map.withUnreadImports(Doubt.IN_DATABASE)).stream()
+            .anyMatch(name -> isNear(name, directories) && counts.test(name))) {
+      throw OwnerMap.unknownImportsError();
+    }
   }
 
   /**
@@ -434,7 +469,7 @@ public final class TablesByLocation {
   private boolean mayHaveImported(TableSnapshot table, TableLocation inner) {
     return ImportedDirectories.mayHaveImports(table.parameters())
         && (inner.isPartitionOf(TableLocation.of(table.location()))
-            || imports.of(table).stream()
+            || imports.of(table).directories().stream()
                 .anyMatch(
                     directory ->
                         directory.equals(table.location())
@@ -447,6 +482,8 @@ public final class TablesByLocation {
         name ->
             !isOwn.test(
                 new DirectoryOwner(Kind.TABLE, "/", name.database(), name.table(), List.of()));
+    requireKnownImports(
+        directories, isOther.and(name -> directories.stream().anyMatch(evidence::hasFiles)));
     if (index.read(OwnerMap::hasUnknownDirectory)
         || index.read(OwnerMap::unreadable).stream()
             .anyMatch(name -> isNear(name, directories) && isOther.test(name))

@@ -8,12 +8,16 @@ import io.nyala.storage.format.testing.StorageFixture;
 import io.nyala.storage.hdfs.DirectoryOwner;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.client.MetastoreClient;
+import io.nyala.storage.metastore.location.ImportedDirectories.Doubt;
+import io.nyala.storage.metastore.location.ImportedDirectories.Imports;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -91,7 +95,7 @@ final class OwnersWithoutLogTest {
     site.set("fs.hdfs.impl.disable.cache", "true");
     site.set("dfs.nameservices", "one,two,router");
     site.set("test.root", directory.toString());
-    hdfs = new HdfsAccess(site);
+    hdfs = new HdfsAccess(site); catalog.tablesByLocation().connect(hdfs);
     put("dropped", "hdfs://one/dropped");
     for (int i = 0; i < 450; i++) {
       put("t" + i, "hdfs://one/t" + i);
@@ -257,6 +261,60 @@ final class OwnersWithoutLogTest {
     } finally {
       end.release(100);
     }
+  }
+
+  @Test
+  void aStatementWaitsForOneLoadIfItsLocationExists() throws IOException {
+    assertThat(otherOwners()).isEmpty();
+    loadedWhole.clear();
+    write("one/far/rows");
+    putPartition("t1", "hdfs://one/far");
+    var lookups = catalog.tablesByLocation().lookupsOfStatement();
+    assertThat(lookups.get().apply("hdfs://one/new")).isEmpty();
+    assertThat(loadedWhole).isEmpty();
+    assertThat(lookups.get().apply("hdfs://one/far")).hasSize(1);
+    assertThat(lookups.get().apply("hdfs://one/far")).hasSize(1);
+    assertThat(loadedWhole).containsOnlyOnce("t2");
+  }
+
+  private void importIntoT1(Doubt doubt, String... directories) {
+    metastore.on("get_table_names_by_filter", database -> List.of("t1"));
+    Table table = tables.get("t1");
+    table.setTableType("EXTERNAL_TABLE");
+    table.getSd().setCols(List.of());
+    table.setParameters(Map.of("metadata_location", "m", "migrated", "true"));
+    catalog.tablesByLocation().useImports(any -> new Imports(Set.of(directories), doubt));
+  }
+
+  private void overwrite(String directory) {
+    hdfs.userFiles().requireSharedOnPurpose( Optional.empty(), List.of(new Path("hdfs://one/" + directory)), 0, "overwrite");
+  }
+
+  @Test
+  void overwritesAndMergesFindFreshImportsWithoutALoad() {
+    assertThat(otherOwners()).isEmpty();
+    loadedWhole.clear();
+    importIntoT1(Doubt.NONE, "hdfs://one/far");
+    assertThatThrownBy(() -> overwrite("far")).hasMessageContaining("Iceberg's format");
+    importIntoT1(Doubt.NONE, "hdfs://one/t2");
+    assertThat(catalog.tablesByLocation().tablesOverlapping("hdfs://one/t2")).hasSize(2);
+    assertThat(loadedWhole).containsOnly("t1");
+  }
+
+  @Test
+  void unreadableManifestsFailClosedAndKeepKnownImports() throws IOException {
+    write("one/dropped/rows");
+    importIntoT1(Doubt.NONE, "hdfs://one/far");
+    assertThat(otherOwners()).isEmpty();
+    importIntoT1(Doubt.EVERYWHERE);
+    assertThatThrownBy(() -> overwrite("t2")).hasMessageContaining("are unreadable");
+    assertThatThrownBy(this::otherOwners).hasMessageContaining("are unreadable");
+    importIntoT1(Doubt.IN_DATABASE);
+    overwrite("t2");
+    assertThatThrownBy(() -> overwrite("db/t")).hasMessageContaining("are unreadable");
+    importIntoT1(Doubt.EXPIRED);
+    overwrite("db/t");
+    assertThatThrownBy(() -> overwrite("far")).hasMessageContaining("Iceberg's format");
   }
 
   @Test

@@ -22,6 +22,7 @@ import io.nyala.storage.service.TableProvider;
 import io.nyala.storage.split.SplitPlanner;
 import io.nyala.storage.table.TableFormat;
 import io.nyala.storage.table.TableIo;
+import java.time.InstantSource;
 import java.util.concurrent.Executor;
 
 /** Provides Iceberg tables. */
@@ -42,7 +43,9 @@ public final class IcebergProvider implements TableProvider {
     var tables =
         new IcebergTables(
             hdfs, services.locations(), config, restCatalogs::directoriesForbiddenFor, executor);
-    metastore.tablesByLocation().useImports(new ManifestDirectories(tables));
+    metastore
+        .tablesByLocation()
+        .useImports(new ManifestDirectories(tables, InstantSource.system()));
     var restTables = new RestTables(restCatalogs, metastore, tables, hdfs);
     var commits =
         new MetastoreCommits(metastore, services.locks(), config.conditionalIcebergCommits());

@@ -4,6 +4,7 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.storage.hdfs.DirectoryOwner;
+import io.nyala.storage.metastore.location.ImportedDirectories.Doubt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -80,6 +81,7 @@ public final class LocationIndex implements AutoCloseable {
   private long listingStartNanos = System.nanoTime();
   private long changeListingStartNanos = listingStartNanos;
   private long queryRefreshNanos = listingStartNanos - QUERY_REFRESH_NANOS;
+  private long importListingStartNanos = listingStartNanos;
   private boolean isSmall;
   private boolean hadEvents = true;
 
@@ -105,6 +107,7 @@ public final class LocationIndex implements AutoCloseable {
     this.source = source;
     this.awaitEvents = awaitEvents;
     var unused = loadThread.scheduleWithFixedDelay(this::reloadIfOld, 1, 1, TimeUnit.MINUTES);
+    unused = loadThread.scheduleWithFixedDelay(this::retryImports, 1, 1, TimeUnit.MINUTES);
   }
 
   /** See {@link OwnerSource#useImports}. */
@@ -253,6 +256,50 @@ public final class LocationIndex implements AutoCloseable {
     await(updateThread.submit(this::loadOutdated));
   }
 
+  /** Waits until the index has all committed imports. Needed only without the notification log. */
+  public void refreshImports() {
+    long startNanos = System.nanoTime();
+    await(updateThread.submit(() -> loadIcebergTables(startNanos)));
+    if (read(map -> importListingStartNanos) - startNanos < 0) {
+      reload();
+    }
+  }
+
+  private void loadIcebergTables(long notBeforeNanos) {
+    long startNanos = System.nanoTime();
+    if (read(map -> importListingStartNanos) - notBeforeNanos >= 0) {
+      return;
+    }
+    source
+        .listIcebergTables()
+        .ifPresent(
+            names -> {
+              names.forEach(this::markOutdated);
+              read(map -> map.withUnreadImports(Doubt.values())).forEach(this::markOutdated);
+              loadOutdated();
+              synchronized (this) {
+                importListingStartNanos = startNanos;
+              }
+            });
+  }
+
+  /** Tries unreadable manifests on the thread of loads, where a timeout delays no refresh. */
+  private void retryImports() {
+    Set<TableName> names = new HashSet<>(read(map -> map.withUnreadImports(Doubt.values())));
+    if (names.isEmpty()) {
+      return;
+    }
+    try {
+      OwnerMap loaded = new OwnerMap();
+      int unusedCalls = source.loadDetails(names, loaded);
+      loaded.withUnreadImports(Doubt.values()).forEach(names::remove);
+      names.forEach(this::markOutdated);
+      var unused = updateThread.submit(this::loadOutdated);
+    } catch (NyalaException e) {
+      // The metastore is down. The next run tries again.
+    }
+  }
+
   private boolean update(LongConsumer listing) {
     long startNanos = System.nanoTime();
     boolean hasEvents = awaitEvents.getAsBoolean();
@@ -278,6 +325,7 @@ public final class LocationIndex implements AutoCloseable {
       }
       ownChanges.values().removeIf(nanos -> nanos - startNanos < 0);
       owners.unreadable().forEach(this::markOutdated);
+      owners.withUnreadImports(Doubt.EVERYWHERE, Doubt.IN_DATABASE).forEach(this::markOutdated);
       if (outdated.isEmpty()) {
         return isComplete;
       }
@@ -308,11 +356,7 @@ public final class LocationIndex implements AutoCloseable {
     if (!isNew && hasMoved && table.getPartitionKeysSize() > 0) {
       markOutdated(name); // No event says which partitions have moved along.
     }
-    List<String> dataPaths =
-        owners.definitionOf(formerName).stream()
-            .filter(owner -> owner.kind() == DirectoryOwner.Kind.DATA_PATH)
-            .map(DirectoryOwner::location)
-            .toList();
+    List<String> dataPaths = owners.dataPathsOf(formerName);
     if (!name.equals(formerName)) {
       apply(name, map -> map.copyPartitions(map.partitionsOf(formerName), name));
       remove(formerName);
@@ -443,6 +487,7 @@ public final class LocationIndex implements AutoCloseable {
         loaded.names().stream()
             .filter(name -> !loaded.isKnown(name) || missing.contains(name))
             .forEach(name -> keepFormerEntries(name, loaded));
+        loaded.keepUnreadImports(owners);
         changes.forEach(change -> change.accept(loaded));
         loaded.replace(TENANTS, owners);
         owners = loaded;
@@ -538,6 +583,7 @@ public final class LocationIndex implements AutoCloseable {
       OwnerMap loaded = new OwnerMap();
       int unused = source.loadDetails(step, loaded);
       synchronized (this) {
+        loaded.keepUnreadImports(owners);
         apply(map -> step.forEach(name -> map.replace(name, loaded)));
         step.forEach(name -> outdated.remove(name, marks.get(name)));
         step.forEach(unloaded::remove);

@@ -8,6 +8,8 @@ import io.nyala.storage.hdfs.DirectoryOwner.Kind;
 import io.nyala.storage.metastore.client.CatalogWalk;
 import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
+import io.nyala.storage.metastore.location.ImportedDirectories.Doubt;
+import io.nyala.storage.metastore.location.ImportedDirectories.Imports;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.ProcessorCapabilities;
 import java.net.SocketTimeoutException;
@@ -71,7 +73,7 @@ public final class LocationLoader implements OwnerSource {
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
   private final MetastoreClient client;
-  private volatile ImportedDirectories imports = table -> Set.of();
+  private volatile ImportedDirectories imports = table -> new Imports(Set.of(), Doubt.NONE);
   private volatile boolean hasTableProjection = true;
   private volatile boolean hasPartitionProjection = true;
 
@@ -182,6 +184,25 @@ public final class LocationLoader implements OwnerSource {
   }
 
   @Override
+  public Optional<Set<TableName>> listIcebergTables() {
+    Set<TableName> found = new HashSet<>();
+    for (String database : listDatabases()) {
+      try {
+        icebergTablesIn(database).forEach(table -> found.add(new TableName(database, table)));
+      } catch (NyalaException e) {
+        LOG.debug("All tables are loaded to find those of Iceberg: {}", e.getMessage());
+        return Optional.empty();
+      }
+    }
+    return Optional.of(found);
+  }
+
+  private List<String> icebergTablesIn(String database) {
+    String filter = "hive_filter_field_params__metadata_location like \".*\"";
+    return call(c -> c.get_table_names_by_filter(database, filter, (short) -1));
+  }
+
+  @Override
   public int loadDetails(Collection<TableName> names, OwnerMap into) {
     int calls = 0;
     for (TableName name : names) {
@@ -206,7 +227,7 @@ public final class LocationLoader implements OwnerSource {
       for (Table table : tables) {
         TableName name = OwnedPaths.nameOf(table);
         if (OwnedPaths.mayHaveImports(table) && into.directoryOf(name).isPresent()) {
-          into.addDataPaths(name, imports.of(MetastoreObjects.table(table, 0)));
+          into.addImports(name, imports.of(MetastoreObjects.table(table, 0)));
         }
         if (table.getPartitionKeysSize() > 0 && into.directoryOf(name).isPresent()) {
           List<PartitionDirectory> partitions = read(name, () -> partitionDirectories(name), into);
@@ -237,9 +258,7 @@ public final class LocationLoader implements OwnerSource {
     request.getProjectionSpec().addToFieldList("sd.serdeInfo.serializationLib");
     Set<TableName> rest = new HashSet<>(batch);
     try {
-      String filter = "hive_filter_field_params__metadata_location like \".*\"";
-      Set<String> iceberg =
-          Set.copyOf(call(c -> c.get_table_names_by_filter(database, filter, (short) -1)));
+      Set<String> iceberg = Set.copyOf(icebergTablesIn(database));
       for (Table table : call(c -> c.get_table_objects_by_name_req(request).getTables())) {
         String name = table.getTableName();
         if (table.isSetSd()

@@ -6,6 +6,8 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.hdfs.DirectoryOwner;
 import io.nyala.storage.hdfs.DirectoryOwner.Kind;
+import io.nyala.storage.metastore.location.ImportedDirectories.Doubt;
+import io.nyala.storage.metastore.location.ImportedDirectories.Imports;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -32,6 +34,7 @@ public final class OwnerMap {
   private final Map<TableName, Map<List<String>, DirectoryOwner>> partitions = new HashMap<>();
   private final Set<TableName> unreadable = new HashSet<>();
   private final Set<TableName> denied = new HashSet<>();
+  private final Map<TableName, Doubt> unreadImports = new HashMap<>();
 
   /** The number of calls that the last load of each partitioned table took. */
   private final Map<TableName, Integer> partitionCalls = new HashMap<>();
@@ -134,6 +137,13 @@ public final class OwnerMap {
             + " coordinator's log");
   }
 
+  /** Returns the error for a lookup that depends on unreadable manifests. It names no table. */
+  public static NyalaException unknownImportsError() {
+    return new NyalaException(
+        ErrorCode.STORAGE_ERROR,
+        "Cannot find out whether another table has imported the files, because its Iceberg manifests are unreadable. Try again in some minutes. An administrator finds its name in the coordinator's log");
+  }
+
   void markPartitioned(TableName name, int calls) {
     partitionCalls.put(name, calls);
   }
@@ -190,6 +200,33 @@ public final class OwnerMap {
             .toList());
   }
 
+  void addImports(TableName name, Imports imports) {
+    addDataPaths(name, imports.directories());
+    if (imports.doubt() != Doubt.NONE) {
+      unreadImports.put(name, imports.doubt());
+    }
+  }
+
+  List<String> dataPathsOf(TableName name) {
+    return definitionOf(name).stream()
+        .filter(owner -> owner.kind() == Kind.DATA_PATH)
+        .map(DirectoryOwner::location)
+        .toList();
+  }
+
+  /** Returns the tables whose manifests are unreadable, with one of the given consequences. */
+  public List<TableName> withUnreadImports(Doubt... doubts) {
+    List<Doubt> wanted = List.of(doubts);
+    return unreadImports.keySet().stream()
+        .filter(name -> wanted.contains(unreadImports.get(name)))
+        .toList();
+  }
+
+  /** Gives the tables with unreadable manifests the directories that an older map has for them. */
+  void keepUnreadImports(OwnerMap older) {
+    unreadImports.keySet().forEach(name -> addDataPaths(name, older.dataPathsOf(name)));
+  }
+
   void putPartition(TableName table, List<String> values, String location) {
     removePartition(table, values);
     DirectoryOwner owner =
@@ -221,6 +258,7 @@ public final class OwnerMap {
     partitionsOf(name).forEach(this::unlink);
     partitions.remove(name);
     partitionCalls.remove(name);
+    unreadImports.remove(name);
     unreadable.remove(name);
     denied.remove(name);
     definitions.computeIfPresent(
@@ -242,6 +280,8 @@ public final class OwnerMap {
       remove(name);
       Optional.ofNullable(newer.partitionCalls.get(name))
           .ifPresent(calls -> markPartitioned(name, calls));
+      Optional.ofNullable(newer.unreadImports.get(name))
+          .ifPresent(doubt -> unreadImports.put(name, doubt));
     }
     if (newer.definitions.getOrDefault(name.database(), Map.of()).containsKey(name.table())) {
       putDefinition(name, newer.definitionOf(name));

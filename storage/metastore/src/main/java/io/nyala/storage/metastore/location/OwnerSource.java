@@ -31,6 +31,11 @@ public interface OwnerSource {
    */
   int loadDetails(Collection<TableName> names, OwnerMap into);
 
+  /** Returns the names of all Iceberg tables, or empty if only a complete load finds them. */
+  default Optional<Set<TableName>> listIcebergTables() {
+    return Optional.empty();
+  }
+
   /** Connects the reader of manifests, which {@link #loadDetails} then asks. */
   default void useImports(ImportedDirectories imports) {}
 }
