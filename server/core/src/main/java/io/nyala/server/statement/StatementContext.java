@@ -26,7 +26,6 @@ import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.security.TablePolicy;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.workload.PoolShare;
-
 import io.nyala.storage.hdfs.Locations;
 import io.nyala.storage.metastore.TablesByLocation;
 import io.nyala.storage.partition.DataFile;

@@ -1,8 +1,5 @@
 package io.nyala.storage.iceberg;
 
-import org.apache.hadoop.fs.FileStatus;
-import org.apache.hadoop.fs.Path;
-import java.net.UnknownHostException;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableVersion;
@@ -17,6 +14,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +28,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.security.AccessControlException;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DataOperations;
@@ -138,11 +138,15 @@ public final class ManifestDirectories implements ImportedDirectories {
     return known.metadataFile().isEmpty() ? Doubt.EXPIRED : Doubt.IN_DATABASE;
   }
 
-  /** Tells a failure of the file system from a missing, denied or damaged file, or a retired cluster. */
+  /**
+   * Tells a failure of the file system from a missing, denied or damaged file, or a retired
+   * cluster.
+   */
   private static boolean isOutage(Throwable failure) {
     boolean isOutage = false;
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof FileNotFoundException || cause instanceof UnknownHostException
+      if (cause instanceof FileNotFoundException
+          || cause instanceof UnknownHostException
           || cause instanceof AccessControlException
           || cause instanceof AccessDeniedException) {
         return false;
@@ -156,20 +160,29 @@ public final class ManifestDirectories implements ImportedDirectories {
     return isOutage;
   }
 
-  /** With impersonation, a table can be closed to the service user, but not to its directory's owner. */
-private void readAsPermittedUser(TableSnapshot table, Findings known, Map<Step, Map<String, Set<String>>> steps) {
-try {
-readSteps("", table, known, steps);
-} catch (RuntimeException e) {
-FileStatus directory = tables.hdfs().isImpersonating() && !isOutage(e) ? tables.hdfs().statusOrNull(new Path(table.location())) : null;
-if (directory == null) { throw e; }
-readSteps(directory.getOwner(), table, known, steps);
-}
-}
-
-/** Adds the readable steps, even if it throws because of a damaged one. */
-  private void readSteps(String user, 
+  /**
+   * With impersonation, a table can be closed to the service user, but not to its directory's
+   * owner.
+   */
+  private void readAsPermittedUser(
       TableSnapshot table, Findings known, Map<Step, Map<String, Set<String>>> steps) {
+    try {
+      readSteps("", table, known, steps);
+    } catch (RuntimeException e) {
+      FileStatus directory =
+          tables.hdfs().isImpersonating() && !isOutage(e)
+              ? tables.hdfs().statusOrNull(new Path(table.location()))
+              : null;
+      if (directory == null) {
+        throw e;
+      }
+      readSteps(directory.getOwner(), table, known, steps);
+    }
+  }
+
+  /** Adds the readable steps, even if it throws because of a damaged one. */
+  private void readSteps(
+      String user, TableSnapshot table, Findings known, Map<Step, Map<String, Set<String>>> steps) {
     IcebergSnapshot current = tables.openSnapshot(user, table, TableVersion.CURRENT);
     TableMetadata metadata = current.metadata();
     // Each expiry makes another snapshot the oldest, but most of its manifests are known.
@@ -210,7 +223,9 @@ readSteps(directory.getOwner(), table, known, steps);
 
   private Map<String, Set<String>> read(
       IcebergSnapshot table, Step step, String location, Map<String, Set<String>> known) {
-    MetadataFiles files = new MetadataFiles(tables.hdfs().asUser(table.metadataKey().user()), table.metadataKey().directories());
+    MetadataFiles files =
+        new MetadataFiles(
+            tables.hdfs().asUser(table.metadataKey().user()), table.metadataKey().directories());
     TableMetadata metadata = table.metadata();
     // A snapshot keeps its list of manifests, so the cached object must not read it.
     Snapshot snapshot =

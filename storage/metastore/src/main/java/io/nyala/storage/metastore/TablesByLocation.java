@@ -57,7 +57,8 @@ public final class TablesByLocation {
   private final LocationIndex index;
   private final Function<String, Set<String>> directoryAliases;
   private volatile Map<TableLocation, String> tenantsByPath = Map.of();
-  private volatile ImportedDirectories imports; private volatile Predicate<Path> mayExist = path -> true;
+  private volatile ImportedDirectories imports;
+  private volatile Predicate<Path> mayExist = path -> true;
   private volatile long sharingCheckedNanos = System.nanoTime() - RECENT_NANOS;
 
   /**
@@ -87,10 +88,10 @@ public final class TablesByLocation {
   }
 
   /** Makes deletions in the file systems ask this class, and lets lookups test for directories. */
-public void connect(HdfsAccess hdfs) {
-hdfs.useOwners(new DeletionOwners(this, catalog, index));
-mayExist = path -> mayExist(hdfs, path);
-}
+  public void connect(HdfsAccess hdfs) {
+    hdfs.useOwners(new DeletionOwners(this, catalog, index));
+    mayExist = path -> mayExist(hdfs, path);
+  }
 
   /** Returns the lookups for queries. */
   public SharedData sharedData() {

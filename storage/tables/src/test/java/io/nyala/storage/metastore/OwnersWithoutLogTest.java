@@ -95,7 +95,8 @@ final class OwnersWithoutLogTest {
     site.set("fs.hdfs.impl.disable.cache", "true");
     site.set("dfs.nameservices", "one,two,router");
     site.set("test.root", directory.toString());
-    hdfs = new HdfsAccess(site); catalog.tablesByLocation().connect(hdfs);
+    hdfs = new HdfsAccess(site);
+    catalog.tablesByLocation().connect(hdfs);
     put("dropped", "hdfs://one/dropped");
     for (int i = 0; i < 450; i++) {
       put("t" + i, "hdfs://one/t" + i);
@@ -287,7 +288,9 @@ final class OwnersWithoutLogTest {
   }
 
   private void overwrite(String directory) {
-    hdfs.userFiles().requireSharedOnPurpose( Optional.empty(), List.of(new Path("hdfs://one/" + directory)), 0, "overwrite");
+    hdfs.userFiles()
+        .requireSharedOnPurpose(
+            Optional.empty(), List.of(new Path("hdfs://one/" + directory)), 0, "overwrite");
   }
 
   @Test
