@@ -1,9 +1,11 @@
 package io.nyala.spi.security;
 
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.IcebergLayout;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -19,17 +21,37 @@ public final class DeniedPartitions {
    */
   public static void requireChangeable(
       AccessControl policies, AccessContext user, TableSnapshot table) {
-    refuseIf(key -> policies.isDeniedByPolicy(user, key), policies, user, table);
+    refuseIf(
+        key -> policies.isDeniedByPolicy(user, key),
+        table.partitionColumns(),
+        policies,
+        user,
+        table);
   }
 
   /** Checks a statement that removes the rows of chosen partitions. A missing grant counts too. */
   public static void requireRemovable(
       AccessControl policies, AccessContext user, TableSnapshot table) {
-    refuseIf(key -> !policies.isAllowed(user, key), policies, user, table);
+    refuseIf(
+        key -> !policies.isAllowed(user, key), table.partitionColumns(), policies, user, table);
+  }
+
+  /** Checks an overwrite of Iceberg partitions, whose values come from ordinary columns. */
+  public static void requireRemovable(
+      AccessControl policies, AccessContext user, TableSnapshot table, IcebergLayout layout) {
+    List<Column> sources =
+        table.columns().stream()
+            .filter(
+                column ->
+                    layout.partitioning().stream()
+                        .anyMatch(field -> (field.column() + ".").startsWith(column.name() + ".")))
+            .toList();
+    refuseIf(key -> !policies.isAllowed(user, key), sources, policies, user, table);
   }
 
   private static void refuseIf(
       Predicate<AccessRequest> isHidden,
+      List<Column> keys,
       AccessControl policies,
       AccessContext user,
       TableSnapshot table) {
@@ -38,7 +60,7 @@ public final class DeniedPartitions {
             new AccessRequest(
                 AccessAction.SELECT,
                 new ColumnObject(table.name().database(), table.name().table(), column.name()));
-    if (table.partitionColumns().stream().map(select).anyMatch(isHidden)
+    if (keys.stream().map(select).anyMatch(isHidden)
         && table.allColumns().stream()
             .map(select)
             .anyMatch(other -> policies.isAllowed(user, other))) {

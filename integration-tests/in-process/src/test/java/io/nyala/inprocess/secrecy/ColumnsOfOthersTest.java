@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What somebody learns of columns that he may not read from those, or from tables, that he may. */
 final class ColumnsOfOthersTest {
@@ -124,8 +126,9 @@ final class ColumnsOfOthersTest {
     }
   }
 
-  @Test
-  void vanishingRowsRevealNoPartitionColumnWithoutAGrant() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"", " stored by iceberg"})
+  void vanishingRowsRevealNoPartitionColumnWithoutAGrant(String format) throws Exception {
     TestAccessControl policies = new TestAccessControl().allow("ann", "default/wards/id");
     for (AccessAction action :
         List.of(AccessAction.UPDATE, AccessAction.ALTER, AccessAction.DROP)) {
@@ -134,7 +137,7 @@ final class ColumnsOfOthersTest {
     try (LocalServer server = new LocalServer(directory, List.of("default"))) {
       run(
           server.client(TestAccessControl.ADMIN, policies),
-          "create table wards (id int) partitioned by (p int)");
+          "create table wards (id int) partitioned by (p int)" + format);
       LocalServer.Client ann = server.client("ann", policies);
       policies.allow("ann", AccessAction.READ, "file:" + directory.resolve("in"));
       run(ann, "insert into wards partition (p = 1) select 1");
@@ -146,7 +149,12 @@ final class ColumnsOfOthersTest {
               "load data inpath '"
                   + directory.resolve("in")
                   + "' overwrite into table wards partition (p = 1)")) {
-        assertThat(ann.ask(sql).error()).as(sql).contains("denies a partition column");
+        assertThat(ann.ask(sql).error())
+            .as(sql)
+            .contains(
+                format.isEmpty() || sql.contains("overwrite")
+                    ? "denies a partition column"
+                    : "ACCESS_DENIED");
       }
     }
   }

@@ -103,6 +103,11 @@ final class InsertAnalyzer {
 
   private AnalyzedInsert analyzeWithTransforms(Insert insert, TableSnapshot table) {
     CatalogSnapshot catalog = analysisContext.plannerContext().catalog();
+    if (insert.overwrite()) {
+      PlannerContext context = analysisContext.plannerContext();
+      DeniedPartitions.requireRemovable(
+          context.accessControl(), context.accessContext(), table, catalog.icebergLayout(table));
+    }
     IcebergPartitionClause clause =
         IcebergPartitionClause.analyze(
             insert, table, catalog.icebergLayout(table), partitionValueEvaluator);

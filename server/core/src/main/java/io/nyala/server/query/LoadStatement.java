@@ -497,6 +497,13 @@ final class LoadStatement {
     TableSnapshot target = context.authorizedLoadTarget(context.resolve(statement.table()));
     if (statement.overwrite()) {
       DeniedPartitions.requireRemovable(context.accessControl(), context.access(), target);
+      if (target.has(TableCapability.PARTITION_TRANSFORMS) && !statement.partition().isEmpty()) {
+        DeniedPartitions.requireRemovable(
+            context.accessControl(),
+            context.access(),
+            target,
+            context.snapshot().icebergLayout(target));
+      }
     }
     return target;
   }
