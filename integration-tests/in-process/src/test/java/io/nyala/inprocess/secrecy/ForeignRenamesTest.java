@@ -12,6 +12,7 @@ import io.nyala.server.takeover.InMemoryRecords;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.type.DataType;
+import io.nyala.storage.metastore.edit.TableEditor;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,7 +66,7 @@ final class ForeignRenamesTest {
   private static void alterInHive(String table, List<Column> columns) {
     String[] parts = (table.contains(".") ? table : "default." + table).split("\\.", 2);
     TableName name = new TableName(parts[0], parts[1]);
-    lab.server.storage().editors().tableEditor().setColumns(name, "hive", columns, false);
+    inHive(editor -> editor.setColumns(name, "hive", columns, false));
     lab.server.storage().catalog().invalidate(name);
   }
 
@@ -269,11 +271,9 @@ final class ForeignRenamesTest {
   }
 
   private static void renameTableInHive(String from, String to) {
-    lab.server
-        .storage()
-        .editors()
-        .tableEditor()
-        .rename(new TableName("default", from), new TableName("default", to), "hive");
+    inHive(
+        editor ->
+            editor.rename(new TableName("default", from), new TableName("default", to), "hive"));
   }
 
   @ParameterizedTest
@@ -373,6 +373,7 @@ final class ForeignRenamesTest {
             lab.services.enforcement().accessControl(), lab.server.storage().catalog().metastore())
         .share(RECORDS.connect(), Clock.systemUTC())
         .run();
+    restoreListener();
     renameInHive("unread", "b", "a");
     assertClosed("unread");
   }
@@ -443,6 +444,7 @@ final class ForeignRenamesTest {
                 lab.server.storage().catalog().metastore())
             .share(records.connect(), clock.withZone(ZoneOffset.UTC));
     daily.run();
+    restoreListener();
     lab.run("admin", "drop table passing");
     renameTableInHive("staying", "moved");
     for (boolean isKept : List.of(true, false)) {
@@ -452,5 +454,68 @@ final class ForeignRenamesTest {
       assertThat(names).contains("staying");
       assertThat(names.contains("passing")).isEqualTo(isKept);
     }
+  }
+
+  @Test
+  void aStatementRecordsTheTableThatItPutsUnderAPolicy() {
+    lab.save("admin", mask("default/born1,born2,born3/b", maskItem("sam", "MASK_NULL")));
+    create("staged", "");
+    create("labelled", "");
+    lab.run(
+        "admin",
+        "create table born1 as select 'open' a, 'secret' b",
+        "create table born2 stored by iceberg as select 'open' a, 'secret' b",
+        "alter table staged rename to born3",
+        "alter table labelled set tblproperties ('nyala.tags.b' = 'CARD')");
+    assertThat(String.join(" ", RECORDS.namesBelow("tables"))).contains(":labelled");
+    for (String table : List.of("born1", "born2", "born3")) {
+      renameTableInHive(table, "re" + table);
+      assertClosed("re" + table);
+    }
+  }
+
+  /** Creates two tables as Hive 3.1 shows them, and masks the first. */
+  private static void createInOneSecond(String masked, String other, String type) throws Exception {
+    for (String name : List.of(masked, other)) {
+      create(name, "");
+      var stored = lab.server.metastore().table("default", name);
+      stored.setId(0);
+      stored.setCreateTime(masked.hashCode());
+      stored.setTableType(type);
+      lab.server.storage().catalog().invalidate(new TableName("default", name));
+    }
+    lab.save(
+        "admin", mask("default/" + masked + "," + masked + "x/b", maskItem("sam", "MASK_NULL")));
+    assertThat(read(masked)).isEqualTo("[[open, null]]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"drop table %s", "alter table %s rename to %<sx"})
+  void aSimilarTableInheritsNothingFromOurOwnDropOrRename(String sql) throws Exception {
+    String table = "leaving" + sql.length();
+    createInOneSecond(table, "not_" + table, "MANAGED_TABLE");
+    lab.run("admin", sql.formatted(table));
+    assertThat(read("not_" + table)).contains("secret");
+  }
+
+  @Test
+  void aSwapOfTablesOfOneSecondClosesTheOldTable() throws Exception {
+    createInOneSecond("blue", "green", "EXTERNAL_TABLE");
+    renameTableInHive("blue", "retired");
+    renameTableInHive("green", "blue");
+    assertThat(read("blue")).isEqualTo("[[open, null]]");
+    lab.run("admin", "drop table blue");
+    assertClosed("retired");
+  }
+
+  private static void restoreListener() {
+    lab.server.storage().catalog().metastore().watch().setListener(lab.driver.seenNames());
+  }
+
+  /** Makes a change that no coordinator is told about. */
+  private static void inHive(Consumer<TableEditor> change) {
+    lab.server.storage().catalog().metastore().watch().setListener((before, name) -> {});
+    change.accept(lab.server.storage().editors().tableEditor());
+    restoreListener();
   }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What Nyala has seen of a table under one name. Stored as JSON.
@@ -59,15 +60,35 @@ record NameRecord(
   /**
    * The links to other names of the table. The first three serve a metastore without table ids.
    *
-   * @param place a hash of the location, or of a view's text
+   * @param places hashes of the latest locations, or of a view's texts
    * @param types a hash of the types of the columns
    * @param successor the name to which an event has renamed the table; or empty
    * @param clearedNames the former names whose policies need not follow
    */
-  record Trail(String place, String types, String successor, Set<String> clearedNames) {
+  record Trail(List<String> places, String types, String successor, Set<String> clearedNames) {
+    private static final int MAX_PLACES = 4;
+
+    private static String placeOf(TableSnapshot table) {
+      return hash(table.isView() ? table.viewText().orElse("") : table.location());
+    }
+
+    boolean wasAt(TableSnapshot table) {
+      return places.contains(placeOf(table));
+    }
+
+    /** Keeps earlier places, because another table of the same second can have taken the name. */
+    Trail next(TableSnapshot table, String newSuccessor, Set<String> cleared) {
+      Trail now = of(table, newSuccessor, cleared);
+      return new Trail(
+          Stream.concat(now.places.stream(), places.stream()).distinct().limit(MAX_PLACES).toList(),
+          now.types,
+          newSuccessor,
+          cleared);
+    }
+
     static Trail of(TableSnapshot table, String successor, Set<String> clearedNames) {
       return new Trail(
-          hash(table.isView() ? table.viewText().orElse("") : table.location()),
+          List.of(placeOf(table)),
           hash(
               table.columns().stream()
                   .map(column -> column.type().hiveName())
@@ -89,7 +110,7 @@ record NameRecord(
   boolean resembles(TableSnapshot table) {
     Trail other = Trail.of(table, "", Set.of());
     boolean mayHaveMoved = table.kind() == TableKind.MANAGED_TABLE || table.isMaterializedView();
-    return trail.place().equals(other.place())
+    return trail.wasAt(table)
         || (mayHaveMoved
             && (trail.types().equals(other.types())
                 || ColumnHistory.listOf(table.columns()).startsWith(baseline.columns())));

@@ -35,6 +35,9 @@ final class NameStore {
   /** ZooKeeper closes the connection of a client that sends 1 MB. */
   private static final int MAX_BYTES = 500_000;
 
+  /** Keeps the tagged tables of one database from filling ZooKeeper's memory. */
+  private static final long MAX_DATABASE_BYTES = 50_000_000;
+
   private static final Pattern NODE = Pattern.compile("(\\w+):(\\d{1,18}):([^:]*):([^:]*)");
   private static final JsonMapper JSON =
       JsonMapper.builder()
@@ -70,10 +73,11 @@ final class NameStore {
     }
   }
 
-  /** A record with its version in the store. */
-  record Copy(RecordKey key, NameRecord content, int version) {}
+  /** A record with its version and size in the store. */
+  record Copy(RecordKey key, NameRecord content, int version, int bytes) {}
 
   private final Map<String, Map<RecordKey, Copy>> copies = new ConcurrentHashMap<>();
+  private final Map<String, Long> databaseBytes = new ConcurrentHashMap<>();
   private volatile Optional<VersionedRecords> shared = Optional.empty();
 
   void share(VersionedRecords records) {
@@ -99,8 +103,7 @@ final class NameStore {
   }
 
   private void load(VersionedRecords records, String directory, Predicate<RecordKey> isWanted) {
-    Map<RecordKey, Copy> copied = copiesIn(directory);
-    Map<RecordKey, Copy> gone = new HashMap<>(copied);
+    Map<RecordKey, Copy> gone = new HashMap<>(copiesIn(directory));
     for (String node : records.list(directory)) {
       Matcher parts = NODE.matcher(node);
       if (parts.matches()) {
@@ -113,16 +116,35 @@ final class NameStore {
                     URLDecoder.decode(parts.group(4), UTF_8)));
         gone.remove(key);
         if (isWanted.test(key)) {
-          records.read(key.path()).ifPresent(stored -> copied.put(key, decode(key, stored)));
+          records.read(key.path()).ifPresent(stored -> remember(decode(key, stored)));
         }
       }
     }
-    gone.forEach(copied::remove);
+    gone.values().forEach(this::forget);
+  }
+
+  private void remember(Copy copy) {
+    Copy old = copiesIn(copy.key().directory()).put(copy.key(), copy);
+    count(copy.key(), copy.bytes() - (old == null ? 0 : old.bytes()));
+  }
+
+  private void forget(Copy copy) {
+    if (copiesIn(copy.key().directory()).remove(copy.key(), copy)) {
+      count(copy.key(), -copy.bytes());
+    }
+  }
+
+  private void count(RecordKey key, long bytes) {
+    databaseBytes.merge(key.name().database(), bytes, Long::sum);
   }
 
   private static Copy decode(RecordKey key, StoredRecord stored) {
     try {
-      return new Copy(key, JSON.readValue(stored.content(), NameRecord.class), stored.version());
+      return new Copy(
+          key,
+          JSON.readValue(stored.content(), NameRecord.class),
+          stored.version(),
+          stored.content().length);
     } catch (IOException e) {
       throw new StoreUnavailableException("The record " + key.path() + " is damaged. Delete it", e);
     }
@@ -154,6 +176,15 @@ final class NameStore {
     if (bytes.length > MAX_BYTES) {
       throw new StoreUnavailableException("The record " + key.path() + " is too large", null);
     }
+    String database = key.name().database();
+    int growth = bytes.length - replaced.map(Copy::bytes).orElse(0);
+    if (growth > 0 && databaseBytes.getOrDefault(database, 0L) + growth > MAX_DATABASE_BYTES) {
+      throw new StoreUnavailableException(
+          "The records of the database "
+              + database
+              + " are too large. Drop protected tables, or move them to another database",
+          null);
+    }
     RecordKey target = replaced.map(Copy::key).orElse(key);
     int version = replaced.map(Copy::version).orElse(-1);
     boolean isStored =
@@ -165,7 +196,7 @@ final class NameStore {
                         : records.replace(target.path(), version, bytes))
             .orElse(true);
     if (isStored) {
-      copiesIn(target.directory()).put(target, new Copy(target, content, version + 1));
+      remember(new Copy(target, content, version + 1, bytes.length));
     }
     return isStored;
   }
@@ -174,7 +205,7 @@ final class NameStore {
     if (shared
         .map(records -> records.delete(key.path(), VersionedRecords.ANY_VERSION))
         .orElse(true)) {
-      copiesIn(key.directory()).remove(key);
+      Optional.ofNullable(copiesIn(key.directory()).get(key)).ifPresent(this::forget);
     }
   }
 

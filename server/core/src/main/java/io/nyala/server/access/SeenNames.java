@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * the renames of other engines. A record follows a change only if all rules have followed it, or a
  * user confirms it. Never changes the metastore. Thread-safe; blocks on the shared store.
  */
-public final class SeenNames {
+public final class SeenNames implements IdentifiedTable.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(SeenNames.class);
   private static final int MAX_WRITE_ATTEMPTS = 5;
 
@@ -101,7 +101,7 @@ public final class SeenNames {
    */
   public Runnable share(VersionedRecords records, Clock clock) {
     store.share(records);
-    catalog.watch().setListener(this::onChange);
+    catalog.watch().setListener(this);
     return new NameSweep(this, store, policies, catalog, clock);
   }
 
@@ -201,7 +201,9 @@ public final class SeenNames {
     }
     cleared.remove(table.name().toString());
     Trail trail =
-        Trail.of(table, own.map(entry -> entry.content().trail().successor()).orElse(""), cleared);
+        own.map(entry -> entry.content().trail())
+            .map(old -> old.next(table, old.successor(), cleared))
+            .orElseGet(() -> Trail.of(table, "", cleared));
     String columns = ColumnHistory.listOf(table.columns());
     NameRecord record =
         follow(
@@ -244,7 +246,9 @@ public final class SeenNames {
                 .filter(
                     holder ->
                         keyOf(holder).mayBeSameTable(key)
-                            && entry.content().resembles(holder.table()))
+                            && entry.content().resembles(holder.table())
+                            && (!entry.content().trail().wasAt(seen.table())
+                                || holder.table().location().equals(seen.table().location())))
                 .isEmpty());
   }
 
@@ -310,27 +314,52 @@ public final class SeenNames {
    * Records a table's present definition. Throws {@link StoreUnavailableException} in an outage.
    */
   void record(IdentifiedTable identified, boolean isLookup) {
-    if (!compare(identified, ColumnHistory.unknown(identified.table()), isLookup).isStored()) {
+    TableSnapshot table = identified.table();
+    ColumnHistory history = ColumnHistory.unknown(table);
+    // Each start and each daily walk visits all protected tables, and few of them have changed.
+    if (!table.isView()
+        && compareWithCopies(new Sighting(keyOf(identified), table, history, isLookup), false)
+            .isStored()) {
+      return;
+    }
+    if (!compare(identified, history, isLookup).isStored()) {
       store.requireReachable(); // One damaged or oversized record must not hold up other tables.
     }
   }
 
-  /** Implements {@link IdentifiedTable.Listener}. */
+  @Override
+  public boolean watches(TableSnapshot table) {
+    return targets().concerns(table);
+  }
+
+  @Override
+  public void onWrite(IdentifiedTable stored) {
+    recordIfNew(stored, false);
+  }
+
+  @Override
   public void onChange(IdentifiedTable before, Optional<TableName> name) {
     RecordKey key = keyOf(before);
     if (name.isEmpty()) {
       store.copiesOf(key).stream()
+          .filter(entry -> !mayServeAnotherTable(entry, key.name()))
           .map(Copy::key)
           .filter(
               each -> each.name().equals(key.name()) || (key.id() != 0 && each.id() == key.id()))
           .forEach(store::delete);
       return;
     }
-    recordIfNew(before, false);
+    // The event of a checked rename must not bring the old name's record back.
+    if (store.copiesOf(key).stream()
+        .noneMatch(
+            entry -> entry.content().trail().clearedNames().contains(key.name().toString()))) {
+      recordIfNew(before, false);
+    }
     Optional<Copy> own = ownEntry(store.copiesOf(key), key);
     if (key.id() == 0 && own.isPresent() && !name.get().equals(key.name())) {
       NameRecord old = own.get().content();
-      Trail trail = Trail.of(before.table(), name.get().toString(), old.trail().clearedNames());
+      Trail trail =
+          old.trail().next(before.table(), name.get().toString(), old.trail().clearedNames());
       // The sequence stays, because the record of the new name can exist already.
       boolean unused =
           store.put(
@@ -363,6 +392,9 @@ public final class SeenNames {
             to,
             ownEntry(store.copiesOf(to), to),
             old.get().content().next(Trail.of(before.table(), "", cleared)))) {
+          if (!from.equals(to) && !mayServeAnotherTable(old.get(), target)) {
+            store.delete(old.get().key());
+          }
           answers.invalidateAll();
           return;
         }
@@ -371,5 +403,13 @@ public final class SeenNames {
     } catch (StoreUnavailableException e) {
       LOG.warn("The rename of {} counts as another engine's: {}", from.name(), e.getMessage());
     }
+  }
+
+  /** Without ids, tables of one second that have had the same name share that name's record. */
+  private static boolean mayServeAnotherTable(Copy entry, TableName name) {
+    Trail trail = entry.content().trail();
+    return entry.key().id() == 0
+        && (trail.places().size() > 1
+            || !(trail.successor().isEmpty() || trail.successor().equals(name.toString())));
   }
 }

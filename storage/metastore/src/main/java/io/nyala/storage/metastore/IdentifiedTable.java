@@ -13,7 +13,7 @@ import org.apache.hadoop.hive.metastore.api.Table;
  * @param id 0 in Hive 3.1, whose tables have no ids
  */
 public record IdentifiedTable(TableSnapshot table, int createTime, long id) {
-  /** Receives the metastore's events about tables, on the thread that polls them. */
+  /** Receives the metastore's events about tables, and this coordinator's own changes. */
   public interface Listener {
     /**
      * Reports a table that was dropped, renamed or given other columns.
@@ -21,6 +21,14 @@ public record IdentifiedTable(TableSnapshot table, int createTime, long id) {
      * @param name the name after the change; empty after a drop
      */
     void onChange(IdentifiedTable before, Optional<TableName> name);
+
+    /** Returns whether {@link #onWrite} needs a table, which costs a call to the metastore. */
+    default boolean watches(TableSnapshot table) {
+      return false;
+    }
+
+    /** Reports a watched table that this coordinator has created, renamed or tagged. */
+    default void onWrite(IdentifiedTable stored) {}
   }
 
   /** Takes the columns as the metastore has them, without reading a schema file or log. */

@@ -1,13 +1,17 @@
 package io.nyala.storage.metastore;
 
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.MetastoreClient;
+import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.location.LocationLoader;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.hadoop.hive.metastore.api.NotificationEvent;
 import org.apache.hadoop.hive.metastore.api.Table;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,5 +68,40 @@ public final class TableWatch {
           .loadTables(database, names.subList(from, Math.min(names.size(), from + TABLES_PER_CALL)))
           .forEach(table -> visitor.accept(IdentifiedTable.of(table, classifier)));
     }
+  }
+
+  /**
+   * Reports this coordinator's own change, because the metastore may have no notification log. A
+   * failure is logged.
+   *
+   * @param before null for a new table
+   * @param after the definition that was sent; null after a drop
+   */
+  public void report(@Nullable Table before, @Nullable Table after) {
+    try {
+      Optional<IdentifiedTable> old = permanent(before);
+      if (after == null) {
+        old.ifPresent(dropped -> listener.onChange(dropped, Optional.empty()));
+        return;
+      }
+      Optional<TableName> name = watchedName(permanent(after));
+      if (name.isPresent() && !name.equals(watchedName(old))) {
+        forEach(name.get().database(), List.of(name.get().table()), listener::onWrite);
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("Cannot update the record of a changed table: {}", e.toString());
+    }
+  }
+
+  private Optional<IdentifiedTable> permanent(@Nullable Table table) {
+    return Optional.ofNullable(table)
+        .map(each -> IdentifiedTable.of(each, classifier))
+        .filter(
+            each ->
+                !CatalogOverlay.isActive() && !TemporaryMetastore.isTemporary(each.table().name()));
+  }
+
+  private Optional<TableName> watchedName(Optional<IdentifiedTable> table) {
+    return table.map(IdentifiedTable::table).filter(listener::watches).map(TableSnapshot::name);
   }
 }

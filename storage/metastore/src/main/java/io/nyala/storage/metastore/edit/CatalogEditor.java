@@ -283,6 +283,7 @@ public final class CatalogEditor {
                 }
                 return true;
               });
+      catalog.watch().report(null, table);
       return true;
     } catch (NyalaException e) {
       if (ifNotExists && e.getCause() instanceof AlreadyExistsException) {

@@ -167,6 +167,7 @@ record TableDrops(
                 : Set.of(name),
             drop);
     catalog.invalidate(name);
+    catalog.watch().report(dropped, null);
   }
 
   DropReport dropPartitions(TableSnapshot table, List<String> names) {

@@ -457,6 +457,7 @@ public final class TableEditor {
         "table. ",
         describe.apply(before, table),
         MetastoreCall.of(c -> sendAlter(c, name, table, environment)));
+    catalog.watch().report(before, table);
   }
 
   private void sendAlter(
