@@ -234,7 +234,7 @@ final class RangerTableProtection implements TableProtection {
     Map<String, String> names =
         Map.of("database", column.database(), "table", column.table(), "column", column.column());
     return TagMatch.instancesOf(names, tags).stream()
-        .filter(tag -> !tag.getAttributes().isEmpty())
+        .filter(tag -> tag.getAttributes() != null && !tag.getAttributes().isEmpty())
         .map(tag -> tag.getType() + PolicyJson.write(new TreeMap<>(tag.getAttributes())))
         .sorted()
         .collect(Collectors.joining());

@@ -307,4 +307,25 @@ final class PolicyConditionsTest {
     assertThat(access.tagPolicies().denies(unknown, select("open"), Set.of("PII"))).isTrue();
     read.accept(unknown, "open");
   }
+
+  @Test
+  void aCopyDoesNotEscapeTheExpiryOfTheSourcesZone() {
+    TestPolicies policies = new TestPolicies().zone("vault", "d");
+    RangerPolicyItem expired = TestPolicies.item("@public", "hive:select");
+    expired.addCondition(TestPolicies.condition("accessed-after-expiry", "yes"));
+    RangerPolicy expiry = policies.tag("d/first", "EXPIRES_ON");
+    expiry.addDenyPolicyItem(expired);
+    expiry.setZoneName("vault");
+    PolicySet set = policies.build();
+    set.policies().getSecurityZones().get("vault").setContainsAssociatedTagService(true);
+    enforce(set);
+    assertThat(rulesOf("first")).isNotEmpty(); // The tag has no attributes.
+    ColumnObject copy = new ColumnObject("outside", "copy", "c");
+    TableTags none = new TableTags(Map.of());
+    assertThat(control.tagPolicies().missingTags(Set.of("EXPIRES_ON"), copy, none))
+        .containsExactly("EXPIRES_ON");
+    Set<String> ofSource = control.tagPolicies().tagsInPolicyStore(column("first"));
+    assertThatThrownBy(() -> control.tagPolicies().missingTags(ofSource, copy, none))
+        .hasMessageContaining("EXPIRES_ON cannot be copied to outside.copy");
+  }
 }

@@ -123,7 +123,11 @@ public final class PolicyConditions {
         .flatMap(ConditionExpression::allOf)
         .flatMap(ConditionExpression::dateAttributes)
         .distinct()
-        .flatMap(name -> tags.getTags().values().stream().map(tag -> tag.getAttributes().get(name)))
+        .flatMap(
+            name ->
+                tags.getTags().values().stream()
+                    .filter(tag -> tag.getAttributes() != null)
+                    .map(tag -> tag.getAttributes().get(name)))
         .filter(Objects::nonNull)
         .distinct()
         .flatMap(text -> ConditionInputs.parseDate(text).stream());
