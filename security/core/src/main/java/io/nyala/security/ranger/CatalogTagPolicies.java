@@ -279,6 +279,7 @@ record CatalogTagPolicies(
         .flatMap(stored -> TagMatch.instancesOf(names, stored).stream())
         .filter(each -> TagPolicies.nameOf(tag).equals(each.getType()))
         .map(RangerTag::getAttributes)
+        .map(attributes -> attributes == null ? Map.<String, String>of() : attributes)
         .toList();
   }
 

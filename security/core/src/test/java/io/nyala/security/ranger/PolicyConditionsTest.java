@@ -325,6 +325,7 @@ final class PolicyConditionsTest {
     assertThat(control.tagPolicies().missingTags(Set.of("EXPIRES_ON"), copy, none))
         .containsExactly("EXPIRES_ON");
     Set<String> ofSource = control.tagPolicies().tagsInPolicyStore(column("first"));
+    assertThat(control.tagPolicies().missingTags(ofSource, column("first"), none)).isEmpty();
     assertThatThrownBy(() -> control.tagPolicies().missingTags(ofSource, copy, none))
         .hasMessageContaining("EXPIRES_ON cannot be copied to outside.copy");
   }
