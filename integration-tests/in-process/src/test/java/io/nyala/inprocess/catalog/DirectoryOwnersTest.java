@@ -134,7 +134,10 @@ final class DirectoryOwnersTest {
     assertThat(ask("select * from c2").text()).isEqualTo("[[1]]");
     var earlierCalls = site.server.metastore().takeCallCounts();
     run("insert overwrite table c2 values (2)");
-    assertThat(site.server.metastore().takeCallCounts()).doesNotContainKey("get_all_databases");
+    // Without the log, one search for Iceberg tables finds new imports. Nothing loads the catalog.
+    var calls = site.server.metastore().takeCallCounts();
+    assertThat(calls.getOrDefault("get_all_databases", 0)).isEqualTo(CatalogServer.IS_REAL ? 0 : 1);
+    assertThat(calls).doesNotContainKeys("get_database", "get_table_meta");
     assertThat(earlierCalls.containsKey("get_all_databases")).isEqualTo(!CatalogServer.IS_REAL);
   }
 

@@ -149,9 +149,9 @@ final class TeamsInCatalogTest {
     List<Long> calls = runScript("crowded");
     long total = site.catalog().totalCallCount() - before;
     System.out.printf("Calls of all threads: %d alone, %d crowded%n", totalInEmptyCatalog, total);
-    // Without the notification log, each of the two drops that remove files loads the catalog,
+    // Without the notification log, LOAD DATA and the two drops that remove files load the catalog,
     // which takes two calls for each database.
-    int loadCalls = CatalogServer.IS_REAL ? 0 : 2 * 2 * FOREIGN_DATABASES;
+    int loadCalls = CatalogServer.IS_REAL ? 0 : 3 * 2 * FOREIGN_DATABASES;
     assertThat(total).isLessThanOrEqualTo(totalInEmptyCatalog + loadCalls + TIMED_CALLS);
     System.out.printf(
         "Calls: %s alone, %s beside %d tables%n", callsInEmptyCatalog, calls, FOREIGN_TABLES);

@@ -298,6 +298,15 @@ public final class LocalMetastore implements AutoCloseable {
       case "get_foreign_keys" -> new ForeignKeysResponse(List.of());
       case "getMetaConf" -> arguments[0];
       case "get_all_tables" -> of((String) arguments[0]).stream().map(Table::getTableName).toList();
+      case "get_table_names_by_filter" -> {
+        if (!arguments[1].toString().contains("__metadata_location")) {
+          throw new MetaException("Unknown filter");
+        }
+        yield of((String) arguments[0]).stream()
+            .filter(t -> t.isSetParameters() && t.getParameters().containsKey("metadata_location"))
+            .map(Table::getTableName)
+            .toList();
+      }
       case "get_table_meta" ->
           of((String) arguments[0]).stream().map(LocalMetastore::meta).toList();
       case "get_table_req" -> {

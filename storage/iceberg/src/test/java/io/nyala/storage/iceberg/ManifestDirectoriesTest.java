@@ -1,0 +1,113 @@
+package io.nyala.storage.iceberg;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nyala.storage.format.testing.StorageFixture;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.hdfs.Locations;
+import io.nyala.storage.metastore.location.ImportedDirectories.Doubt;
+import io.nyala.storage.metastore.location.ImportedDirectories.Imports;
+import java.io.File;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FSDataInputStream;
+import org.apache.hadoop.fs.LocalFileSystem;
+import org.apache.hadoop.fs.Path;
+import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.DataFiles;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.hadoop.HadoopTables;
+import org.apache.iceberg.types.Types;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ManifestDirectoriesTest {
+  @TempDir private File directory;
+  private Instant now = Instant.EPOCH;
+  private BaseTable table;
+  private ManifestDirectories reader;
+
+  /** Fails to open the files that lie beside a directory named "outage". */
+  public static final class FailingFiles extends LocalFileSystem {
+    @Override
+    public FSDataInputStream open(Path path, int bufferSize) throws IOException {
+      if (exists(new Path(path.getParent(), "outage"))) {
+        throw new IOException("down");
+      }
+      return super.open(path, bufferSize);
+    }
+  }
+
+  @BeforeEach
+  void create() {
+    Schema schema = new Schema(Types.NestedField.optional(1, "a", Types.IntegerType.get()));
+    table =
+        (BaseTable) new HadoopTables(StorageFixture.hadoop()).create(schema, "file:" + directory);
+    Configuration site = StorageFixture.hadoop();
+    site.set("fs.file.impl", FailingFiles.class.getName());
+    site.set("fs.file.impl.disable.cache", "true");
+    reader =
+        new ManifestDirectories(
+            new IcebergTables(
+                new HdfsAccess(site),
+                Locations.of(site, List.of()),
+                StorageFixture.config(),
+                name -> List.of(),
+                Runnable::run),
+            () -> now);
+    importFrom("/a");
+  }
+
+  private void importFrom(String source) {
+    table
+        .newFastAppend()
+        .appendFile(
+            DataFiles.builder(table.spec())
+                .withPath(source + "/rows.orc")
+                .withFileSizeInBytes(1)
+                .withRecordCount(1)
+                .build())
+        .commit();
+  }
+
+  private Imports read() {
+    return reader.of(
+        IcebergLab.table(
+            table.location(), table.operations().current().metadataFileLocation(), Map.of()));
+  }
+
+  @Test
+  void anOutageFailsClosedForALimitedTime() {
+    File outage = new File(directory, "metadata/outage");
+    assertThat(outage.mkdir()).isTrue();
+    assertThat(read().doubt()).isEqualTo(Doubt.EVERYWHERE);
+    now = now.plusSeconds(901);
+    assertThat(read().doubt()).isEqualTo(Doubt.EXPIRED);
+    assertThat(outage.delete()).isTrue();
+    assertThat(read()).isEqualTo(new Imports(Set.of("/a"), Doubt.NONE));
+  }
+
+  @Test
+  void anOldDamageStopsNobodyAndHidesNoOtherSnapshot() {
+    String first = table.currentSnapshot().manifestListLocation();
+    importFrom("/b");
+    table.io().deleteFile(first);
+    assertThat(read()).isEqualTo(new Imports(Set.of("/b", table.location()), Doubt.EXPIRED));
+  }
+
+  @Test
+  void anExpiryReadsNoManifestAgain() {
+    var first = table.currentSnapshot();
+    String manifest = first.dataManifests(table.io()).get(0).path();
+    importFrom("/b");
+    Imports before = read();
+    table.expireSnapshots().expireSnapshotId(first.snapshotId()).commit();
+    table.io().deleteFile(manifest);
+    assertThat(read()).isEqualTo(before).isEqualTo(new Imports(Set.of("/a", "/b"), Doubt.NONE));
+  }
+}
