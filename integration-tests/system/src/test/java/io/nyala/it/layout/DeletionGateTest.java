@@ -54,7 +54,6 @@ final class DeletionGateTest {
               "ConstraintJournal",
               "DeferredDeletions",
               "MarkLog",
-              "WithdrawnPartitions",
               "SessionMarkers",
               "TemporaryLocations",
               // Other directories that only the server writes.

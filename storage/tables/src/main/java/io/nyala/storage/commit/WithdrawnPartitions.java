@@ -80,7 +80,7 @@ public record WithdrawnPartitions(Catalog catalog, HdfsAccess hdfs) {
     rollback.run();
     try {
       note.ifPresent(all -> write(all.with(unregistered(all.table(), all.entries()))));
-      first.ifPresent(hdfs::delete);
+      first.ifPresent(catalog.commitLog()::deleteNote);
     } catch (NyalaException e) {
       warnUnwatched(table.name(), e);
     }
@@ -164,7 +164,7 @@ public record WithdrawnPartitions(Catalog catalog, HdfsAccess hdfs) {
             : remaining.apply(note.with(unregistered(note.table(), note.entries())));
     if (!rest.equals(note.entries())) {
       write(note.with(rest));
-      hdfs.delete(path);
+      catalog.commitLog().deleteNote(path);
     }
   }
 

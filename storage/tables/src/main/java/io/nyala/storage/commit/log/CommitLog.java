@@ -574,7 +574,7 @@ public final class CommitLog {
     unwrittenMoves.remove(move);
   }
 
-  void deleteNote(Path note) {
+  public void deleteNote(Path note) {
     hdfs.delete(note);
   }
 
