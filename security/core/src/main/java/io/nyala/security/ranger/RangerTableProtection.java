@@ -219,7 +219,9 @@ final class RangerTableProtection implements TableProtection {
         kind,
         policy.getId(),
         policy.getName(),
-        effectOf(policy, column) + tagAttributesReadBy(policy, column),
+        effectOf(policy, column)
+            + tagAttributesReadBy(policy, column)
+            + DelegatedAuthors.describeInheritedRules(policy),
         hidesData,
         DelegatedAuthors.authorOf(policy).isPresent(),
         identifiers);

@@ -16,11 +16,15 @@ import io.nyala.server.rangermock.MockRangerAdmin;
 import io.nyala.server.takeover.InMemoryRecords;
 import io.nyala.server.testing.KerberosZooKeeper;
 import io.nyala.spi.security.AccessContext;
+import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.TablePolicy;
+import io.nyala.spi.security.TableProtection;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.ranger.plugin.model.RangerPolicy;
@@ -491,5 +495,26 @@ final class RangerAdministrationTest {
     assertThat(List.of("ann", "ben", "dan"))
         .filteredOn(user -> cardPolicyOf(user).hasOwnRules())
         .containsExactly("ben");
+  }
+
+  @Test
+  void aDelegatedRuleInAPolicyOfThePlatformDoesNotReplaceThePlatformsRule() {
+    lab.run("root", "grant all on database sales to user ann with grant option");
+    Supplier<List<TableProtection.Rule>> rules =
+        () ->
+            lab.policies
+                .accessControl()
+                .protectionOf(new SecurableObject.TableObject("sales", "t"))
+                .rulesOf("card", Set.of());
+    mask("root", "ben");
+    mask("root", "ann");
+    List<TableProtection.Rule> ofPlatform = rules.get();
+    var unused = editor("root").remove(List.of(), false);
+
+    mask("ann", "ben");
+    mask("root", "ann");
+
+    assertThat(TableProtection.findLostRule(ofPlatform, rules.get())).isPresent();
+    assertThat(TableProtection.findLostRule(rules.get(), rules.get())).isEmpty();
   }
 }

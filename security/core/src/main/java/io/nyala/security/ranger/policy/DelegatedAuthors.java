@@ -333,6 +333,12 @@ public final class DelegatedAuthors {
     inherit(old, updated, delegated);
   }
 
+  /** Returns a text that is equal for policies of the platform with the same delegated rules. */
+  public static String describeInheritedRules(RangerPolicy policy) {
+    return PolicyJson.write(
+        sortedKeysOf(authorOf(policy).isEmpty() ? delegatedRulesOf(policy) : Set.of()));
+  }
+
   /** Returns whether a "user", "group" or "role" has a delegated rule in a policy. */
   public static boolean hasDelegatedRule(RangerPolicy policy, String kind, String name) {
     return delegatedRulesOf(policy).stream()
