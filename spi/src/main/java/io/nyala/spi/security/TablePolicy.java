@@ -1,5 +1,9 @@
 package io.nyala.spi.security;
 
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -102,5 +106,22 @@ public record TablePolicy(
     return editors.containsKey(column)
         ? new Editor(editorName(column), delegatedParts.contains(column))
         : Editor.UNKNOWN;
+  }
+
+  /**
+   * Returns whether a user other than the statement's has no row filter or mask on a table. A
+   * refusal of that user counts as a restriction, and does not fail the statement.
+   */
+  public static boolean isEmptyFor(
+      AccessControl policies, AccessContext user, TableName table, List<String> columns) {
+    try {
+      TablePolicy policy = policies.tablePolicy(user, table.database(), table.table(), columns);
+      return policy.rowFilter().isEmpty() && policy.masks().isEmpty();
+    } catch (NyalaException e) {
+      if (e.code() != ErrorCode.ACCESS_DENIED) {
+        throw e;
+      }
+      return false;
+    }
   }
 }

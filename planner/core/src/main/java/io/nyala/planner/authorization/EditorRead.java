@@ -6,6 +6,7 @@ import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject.TableObject;
+import io.nyala.spi.security.TablePolicy;
 import java.util.List;
 
 /**
@@ -28,8 +29,7 @@ public record EditorRead(
                     new AccessRequest(
                         AccessAction.SELECT, new TableObject(table.database(), table.table()))))
         .filter(context -> storedReads.stream().allMatch(new ViewShares(policies, context)::allows))
-        .map(context -> policies.tablePolicy(context, table.database(), table.table(), columns))
-        .filter(policy -> policy.rowFilter().isEmpty() && policy.masks().isEmpty())
+        .filter(context -> TablePolicy.isEmptyFor(policies, context, table, columns))
         .isPresent();
   }
 }

@@ -170,7 +170,6 @@ public record MaterializedViewTrust(
             .flatMap(table -> table.allColumns().stream())
             .map(Column::name)
             .toList();
-    TablePolicy policy = accessControl.tablePolicy(author, name.database(), name.table(), columns);
-    return policy.rowFilter().isEmpty() && policy.masks().isEmpty();
+    return TablePolicy.isEmptyFor(accessControl, author, name, columns);
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.planner.analyzer.MaterializedViewAnalysis;
+import io.nyala.planner.context.MaterializedViewTrust;
 import io.nyala.planner.parser.MaterializedViewStatement.CreateMaterializedView;
 import io.nyala.planner.testing.PlannerFixture;
 import io.nyala.planner.testing.TestAccessControl;
@@ -14,6 +15,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.type.DataType;
+import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -108,5 +110,17 @@ class MaterializedViewRightsTest {
     access.mask("eve", "default.mv", "d", "0");
     assertThat(PlannerFixture.explain(fixture.analyze("eve", "select d from mv").root()))
         .contains("masked");
+  }
+
+  @Test
+  void theRefusalOfAnAuthorEndsTrustButFailsNoQuery() {
+    access.allow("ann", AccessAction.UPDATE, "default/flights");
+    MaterializedViewTrust trust = MaterializedViewTrust.of(fixture.context("bob"));
+    List<TableName> sources = List.of(new TableName("default", "flights"));
+    assertThat(trust.mayChange("ann", sources)).isTrue();
+
+    access.rowFilter("ann", "default.flights", TestAccessControl.REFUSED_FILTER);
+
+    assertThat(trust.mayChange("ann", sources)).isFalse();
   }
 }

@@ -30,6 +30,9 @@ import java.util.Set;
  * asked.
  */
 public final class TestAccessControl implements AccessControl {
+  /** Stands for rules that cannot be applied, such as two competing row filters. */
+  public static final String REFUSED_FILTER = "(refused)";
+
   /** Stands in grants for whoever owns the object. */
   public static final String OWNER = "{OWNER}";
 
@@ -251,6 +254,9 @@ public final class TestAccessControl implements AccessControl {
       AccessContext context, String database, String table, List<String> columns) {
     String key =
         (context.identity().user() + " " + database + "." + table).toLowerCase(Locale.ROOT);
+    if (REFUSED_FILTER.equals(filters.get(key))) {
+      throw new NyalaException(ErrorCode.ACCESS_DENIED, "Permission denied: " + key);
+    }
     Map<String, String> masked = masks.getOrDefault(key, Map.of());
     Map<String, String> editors = new HashMap<>();
     editor.ifPresent(
