@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -34,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TestBroker implements AutoCloseable {
   private static @Nullable TestBroker shared;
+
+  /** A chosen port stays free until its broker starts. */
+  private static final Set<Integer> CHOSEN_PORTS = ConcurrentHashMap.newKeySet();
 
   private final Path directory;
   private final int port = freePort();
@@ -220,7 +225,9 @@ public final class TestBroker implements AutoCloseable {
     while (true) {
       int candidate = ThreadLocalRandom.current().nextInt(10_000, 20_000);
       try (ServerSocket socket = new ServerSocket(candidate, 1, InetAddress.getLoopbackAddress())) {
-        return socket.getLocalPort();
+        if (CHOSEN_PORTS.add(candidate)) {
+          return socket.getLocalPort();
+        }
       } catch (IOException e) {
         // The port is taken; try another.
       }
