@@ -116,10 +116,6 @@ public final class ManifestDirectories implements ImportedDirectories {
 
   @Override
   public Imports of(TableSnapshot table) {
-    if (Boolean.parseBoolean(table.parameters().get("snapshot"))) {
-      // Spark's procedure snapshot only borrows files, for a trial.
-      return new Imports(Set.of(), Doubt.NONE);
-    }
     String metadataFile =
         table.parameters().getOrDefault(IcebergTables.METADATA_LOCATION_PARAMETER, "");
     Findings known =

@@ -171,4 +171,10 @@ final class ManifestDirectoriesTest {
     }
     assertThatThrownBy(out::close).hasMessageContaining("would exceed 128 MB");
   }
+
+  @Test
+  void aTableOfSparksSnapshotProcedureKeepsItsFiles() {
+    assertThat(read(Map.of("snapshot", "true", "gc.enabled", "false")))
+        .isEqualTo(new Imports(Set.of("/a"), Doubt.NONE));
+  }
 }

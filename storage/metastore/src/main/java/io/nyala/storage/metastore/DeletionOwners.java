@@ -131,7 +131,7 @@ record DeletionOwners(TablesByLocation tables, MetastoreCatalog catalog, Locatio
         ErrorCode.NOT_SUPPORTED,
         "Cannot "
             + action
-            + ": another table, in Iceberg's format, has files in the directory. Choose another location, or rewrite that table's files and expire its snapshots");
+            + ": another table, in Iceberg's format, has files in the directory. Choose another location, drop that table, or rewrite its files and expire its snapshots");
   }
 
   private static NyalaException accidentError(String action) {
