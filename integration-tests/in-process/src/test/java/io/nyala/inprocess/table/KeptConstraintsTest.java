@@ -24,6 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
+import org.apache.hadoop.hive.metastore.api.GetTableRequest;
+import org.apache.hadoop.hive.metastore.api.SQLForeignKey;
+import org.apache.hadoop.hive.metastore.api.SQLPrimaryKey;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -515,5 +518,74 @@ final class KeptConstraintsTest {
         "alter table measured add partition (p = 1)");
 
     assertThat(admin.rows(describe)).doesNotContain("4711");
+  }
+
+  @Test
+  void aForeignKeyToItsOwnTableOutlivesItsNamesakes() {
+    admin.run(
+        "create database tree",
+        "create table tree.model (id int, boss int)",
+        "create table tree.a (a int constraint boss_key not null)",
+        "create table tree.b (a int constraint boss_key not null, b int)");
+    MetastoreCatalog catalog = server.storage().catalog().metastore();
+    TableName dropped = new TableName("tree", "a");
+    var createAsHiveAndDrop =
+        MetastoreCall.of(
+            c -> {
+              var table = c.get_table_req(new GetTableRequest("tree", "model")).getTable();
+              table.setTableName("staff");
+              table.getSd().unsetLocation();
+              c.create_table_with_constraints(
+                  table,
+                  List.of(
+                      new SQLPrimaryKey("tree", "staff", "id", 1, "staff_key", false, false, true)),
+                  List.of(
+                      new SQLForeignKey(
+                          "tree",
+                          "staff",
+                          "id",
+                          "tree",
+                          "staff",
+                          "boss",
+                          1,
+                          0,
+                          0,
+                          "boss_key",
+                          "staff_key",
+                          false,
+                          false,
+                          true)),
+                  List.of(),
+                  List.of(),
+                  List.of(),
+                  List.of());
+              c.drop_table("tree", "a", false);
+            });
+    TableName staff = new TableName("tree", "staff");
+    Constraint key =
+        new Constraint(
+            Constraint.Kind.FOREIGN_KEY,
+            "boss_key",
+            List.of("boss"),
+            Optional.of(staff),
+            List.of("id"),
+            Optional.empty(),
+            false,
+            true);
+    var constraints = server.storage().editors().constraints();
+
+    catalog
+        .constraints()
+        .dropTables(
+            Set.of(dropped),
+            () -> catalog.router().callAtMostOnce(dropped, "drop", createAsHiveAndDrop));
+    assertThat(constraints.constraintsOf(staff)).hasSize(2).contains(key);
+
+    admin.run(
+        "alter table tree.b change a c int constraint boss_key not null", "drop table tree.b");
+    assertThat(constraints.constraintsOf(staff)).hasSize(2).contains(key);
+    List<String> tables =
+        catalog.router().client().callIdempotent("list", c -> c.get_all_tables("tree"));
+    assertThat(tables).containsExactlyInAnyOrder("model", "staff");
   }
 }

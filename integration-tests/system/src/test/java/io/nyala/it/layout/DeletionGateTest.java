@@ -52,6 +52,7 @@ final class DeletionGateTest {
               "OutcomeNotes",
               "FollowUps",
               "ConstraintJournal",
+              "RecordFiles",
               "DeferredDeletions",
               "MarkLog",
               "SessionMarkers",
@@ -104,6 +105,7 @@ final class DeletionGateTest {
               "org\\.apache\\.hadoop\\.hive\\.metastore\\..*",
               "(drop_(table|partition|database)|truncate_table|rename_partition|exchange_partition).*",
               // They keep the files, or their statements have the approval of UserFiles.
+              "SelfReferences",
               "TableDrops",
               "DatabaseEditor",
               "TableEditor",

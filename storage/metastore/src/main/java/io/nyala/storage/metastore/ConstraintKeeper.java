@@ -290,11 +290,7 @@ public final class ConstraintKeeper {
         && !catalog.isHive3(dropped.get(0).table().database());
   }
 
-  /**
-   * Returns the namesakes of constraints. The caller holds the lock.
-   *
-   * @throws NyalaException NOT_SUPPORTED if a namesake could not be restored
-   */
+  /** Returns the namesakes of constraints. The caller holds the lock. */
   List<DeclaredConstraint> findNamesakes(
       List<DeclaredConstraint> dropped, Predicate<DeclaredConstraint> isOwn) {
     if (!localLock.isHeldByCurrentThread()) {
@@ -316,21 +312,11 @@ public final class ConstraintKeeper {
     for (String name : names) {
       usersOfNames.put(name, found.stream().filter(each -> each.name().equals(name)).toList());
     }
-    List<DeclaredConstraint> namesakes =
-        dropped.stream()
-            .flatMap(each -> usersOfNames.get(each.name()).stream())
-            .filter(isOwn.negate())
-            .distinct()
-            .toList();
-    for (DeclaredConstraint namesake : namesakes) {
-      if (namesake.refersToOwnTable()) {
-        LOG.warn("Refusing a statement that would delete {}", namesake);
-        throw new NyalaException(
-            ErrorCode.NOT_SUPPORTED,
-            "Cannot drop a constraint, because the metastore would also delete another table's foreign key of the same name, and cannot add it again. Ask an administrator to drop that key first; the coordinator's log names it");
-      }
-    }
-    return namesakes;
+    return dropped.stream()
+        .flatMap(each -> usersOfNames.get(each.name()).stream())
+        .filter(isOwn.negate())
+        .distinct()
+        .toList();
   }
 
   private void keepNamesakes(
@@ -488,7 +474,15 @@ public final class ConstraintKeeper {
       }
       for (DeclaredConstraint each :
           wanted.stream().sorted(Comparator.comparing(DeclaredConstraint::isForeignKey)).toList()) {
-        if (note.changesColumns() || !each.isNamedIn(present)) {
+        boolean isMissing = note.changesColumns() || !each.isNamedIn(present);
+        if (each.refersToOwnTable() && note.before().contains(each)) {
+          SelfReferences keys = new SelfReferences(catalog.router().client(), note);
+          keys.dropCarrier(each);
+          if (isMissing && !isObsolete(each)) {
+            keys.add(each);
+            keys.dropCarrier(each);
+          }
+        } else if (isMissing) {
           add(each, mayFail);
         }
       }
@@ -518,8 +512,7 @@ public final class ConstraintKeeper {
    */
   private boolean isObsolete(DeclaredConstraint declared) {
     Constraint constraint = declared.constraint();
-    return declared.refersToOwnTable()
-        || !hasColumns(declared.table(), constraint.columns())
+    return !hasColumns(declared.table(), constraint.columns())
         || (declared.isForeignKey()
             && !(hasColumns(
                     constraint.referencedTable().orElseThrow(), constraint.referencedColumns())

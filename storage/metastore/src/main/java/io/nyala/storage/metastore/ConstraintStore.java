@@ -219,7 +219,7 @@ public final class ConstraintStore {
     return parts;
   }
 
-  private static List<SQLForeignKey> toForeignKeys(TableName table, Constraint constraint) {
+  static List<SQLForeignKey> toForeignKeys(TableName table, Constraint constraint) {
     TableName parent = constraint.referencedTable().orElseThrow();
     List<SQLForeignKey> parts = new ArrayList<>();
     for (String column : constraint.columns()) {
@@ -245,8 +245,7 @@ public final class ConstraintStore {
     return parts;
   }
 
-  private static List<SQLUniqueConstraint> toUniqueConstraints(
-      TableName table, Constraint constraint) {
+  static List<SQLUniqueConstraint> toUniqueConstraints(TableName table, Constraint constraint) {
     List<SQLUniqueConstraint> parts = new ArrayList<>();
     for (String column : constraint.columns()) {
       parts.add(
