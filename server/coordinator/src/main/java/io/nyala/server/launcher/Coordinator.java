@@ -289,11 +289,13 @@ public final class Coordinator implements AutoCloseable {
     AccessControl accessControl = withOwners.apply(policies.accessControl());
     tenants.watch(all -> LOG.info("tenants in force: {}", all.size()));
     storage.followTenants(tenants);
+    LastingRecords lasting = closeOnShutdown(LastingRecords.open(execution.zooKeeper(), storage));
     TenantDeclarationServices declarations =
         closeOnShutdown(
             new TenantDeclarationServices(
                 configuration,
                 execution.zooKeeper(),
+                lasting.tenants(),
                 tenants,
                 sharedStore.instanceId(),
                 startupTimeout));
@@ -353,7 +355,12 @@ public final class Coordinator implements AutoCloseable {
     PoolServices pools =
         closeOnShutdown(
             new PoolServices(
-                configuration, execution, name, new PoolAudit(policies.audit(), clock), tenants));
+                configuration,
+                execution,
+                lasting.pools(),
+                name,
+                new PoolAudit(policies.audit(), clock),
+                tenants));
     QueryDriver statements =
         new QueryDriver(
             planner,
@@ -368,11 +375,7 @@ public final class Coordinator implements AutoCloseable {
             configuration.get(CoordinatorKeys.PLAN_CACHE_BYTES),
             clock,
             new SecureRandom());
-    runPeriodically(
-        "table-names",
-        0,
-        1_000,
-        statements.seenNames().share(new ZooKeeperRecords(execution.zooKeeper(), "names"), clock));
+    runPeriodically("table-names", 0, 1_000, statements.seenNames().share(lasting.names(), clock));
     SchedulingServices scheduling =
         new SchedulingServices(configuration, storage, execution.zooKeeper(), policies, clock);
     scheduling.addStatementsTo(statements);

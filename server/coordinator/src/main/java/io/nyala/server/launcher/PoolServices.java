@@ -1,7 +1,7 @@
 package io.nyala.server.launcher;
 
 import io.nyala.engine.cluster.StoreUnavailableException;
-import io.nyala.engine.cluster.zookeeper.ZooKeeperRecords;
+import io.nyala.engine.cluster.VersionedRecords;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperSharedQueue;
 import io.nyala.engine.config.Pools;
 import io.nyala.server.access.MonitoringAccess;
@@ -78,13 +78,14 @@ final class PoolServices implements AutoCloseable {
   PoolServices(
       SiteConfiguration configuration,
       ExecutionServices execution,
+      VersionedRecords records,
       String name,
       PoolAudit audit,
       Tenants tenants) {
     this.pools = new ActivePools(Pools.from(configuration));
     pools.follow(tenants);
     this.audit = audit;
-    this.store = new PoolStore(new ZooKeeperRecords(execution.zooKeeper(), "pools"), pools, audit);
+    this.store = new PoolStore(records, pools, audit);
     this.poolFile =
         Optional.of(configuration.get(PoolFile.PATH))
             .filter(path -> !path.isBlank())

@@ -67,15 +67,15 @@ final class TenantDeclarationServices implements AutoCloseable {
   TenantDeclarationServices(
       SiteConfiguration configuration,
       ZooKeeperConnection zooKeeper,
+      VersionedRecords declarations,
       Tenants tenants,
       String instanceId,
       Duration startupTimeout)
       throws InterruptedException {
-    VersionedRecords records = new ZooKeeperRecords(zooKeeper, "tenants");
     this.configuration = configuration;
     this.tenants = tenants;
-    this.store = new TenantStore(records, tenants);
-    this.lock = new TenantChangeLock(records, instanceId);
+    this.store = new TenantStore(declarations, tenants);
+    this.lock = new TenantChangeLock(new ZooKeeperRecords(zooKeeper, "tenants"), instanceId);
     awaitTenants(startupTimeout);
     var unused =
         refreshThread.scheduleWithFixedDelay(

@@ -56,6 +56,11 @@ public final class ZooKeeperRecords implements VersionedRecords {
     this.root = coordinatorsPath + "/" + directory;
   }
 
+  /** Returns the path of the node above the records. */
+  public String root() {
+    return root;
+  }
+
   /**
    * ZooKeeper's answer to a request.
    *

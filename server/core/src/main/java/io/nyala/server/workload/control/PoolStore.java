@@ -10,6 +10,7 @@ import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.server.workload.pool.PoolDefinitions;
 import io.nyala.server.workload.pool.PoolDocument;
 import io.nyala.server.workload.pool.PoolDocumentReader;
+import io.nyala.spi.error.NyalaException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
@@ -88,7 +89,7 @@ public final class PoolStore {
       String changedBy) {
     validate(definitions);
     Optional<StoredRecord> stored = records.read(RECORD_NAME);
-    long storedRevision = stored.map(record -> record.version() + 1L).orElse(0L);
+    long storedRevision = stored.map(PoolStore::revisionOf).orElse(0L);
     if (expectedRevision.orElse(storedRevision) != storedRevision) {
       return false;
     }
@@ -104,5 +105,14 @@ public final class PoolStore {
       apply(text);
     }
     return isStored;
+  }
+
+  /** The version of a record starts again when it is restored, but the revision goes on. */
+  private static long revisionOf(StoredRecord stored) {
+    try {
+      return PoolDocumentReader.readStored(new String(stored.content(), UTF_8)).revision();
+    } catch (NyalaException e) {
+      return stored.version() + 1L; // An unreadable record can be replaced.
+    }
   }
 }

@@ -1,0 +1,102 @@
+package io.nyala.server.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+import io.nyala.storage.hdfs.HdfsOutput;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.UTFDataFormatException;
+import java.util.Arrays;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Options;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.hdfs.DistributedFileSystem;
+
+/**
+ * Holds the copies of {@link CopiedRecords}, one file for each record. A file has the format's
+ * version, the record's name, the length of its content, and the content. It is named by a digest,
+ * because HDFS refuses colons and long names. Thread-safe; blocks.
+ */
+public record RecordFiles(FileSystem fileSystem, Path directory) {
+  private static final int FORMAT_VERSION = 1;
+  private static final String SUFFIX = ".copy";
+
+  /** Replaces the copy of a record. Empty content deletes it. */
+  void put(String name, byte[] content) throws IOException {
+    Path file = new Path(directory, Hashing.sha256().hashString(name, UTF_8) + SUFFIX);
+    if (content.length == 0) {
+      fileSystem.delete(file, false);
+      return;
+    }
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    DataOutputStream out = new DataOutputStream(bytes);
+    out.writeByte(FORMAT_VERSION);
+    out.writeUTF(name);
+    out.writeInt(content.length);
+    out.write(content);
+    if (!hasContent(file, bytes.toByteArray())) {
+      replace(file, bytes.toByteArray());
+    }
+  }
+
+  private boolean hasContent(Path file, byte[] content) {
+    try (DataInputStream in = fileSystem.open(file)) {
+      return Arrays.equals(in.readAllBytes(), content);
+    } catch (IOException e) {
+      return false; // A missing or damaged copy is written again.
+    }
+  }
+
+  private void replace(Path file, byte[] content) throws IOException {
+    Path temporary = new Path(directory, "_" + UUID.randomUUID());
+    try {
+      HdfsOutput.writeSmallFile(fileSystem, temporary, content, HdfsOutput.Option.SYNC);
+      if (fileSystem instanceof DistributedFileSystem hdfs) {
+        hdfs.rename(temporary, file, Options.Rename.OVERWRITE);
+      } else {
+        fileSystem.delete(file, false);
+        if (!fileSystem.rename(temporary, file)) {
+          throw new IOException("Cannot rename " + temporary);
+        }
+      }
+    } catch (IOException e) {
+      fileSystem.delete(temporary, false);
+      throw e;
+    }
+  }
+
+  /** Passes on the name and content of each copy. */
+  void forEach(BiConsumer<String, byte[]> action) throws IOException {
+    if (!fileSystem.exists(directory)) {
+      return;
+    }
+    for (FileStatus file :
+        fileSystem.listStatus(directory, path -> path.getName().endsWith(SUFFIX))) {
+      try (DataInputStream in = fileSystem.open(file.getPath())) {
+        int version = in.readByte();
+        String name = in.readUTF();
+        int length = in.readInt();
+        byte[] content = in.readAllBytes();
+        if (version != FORMAT_VERSION || content.length != length) {
+          throw new EOFException();
+        }
+        action.accept(name, content);
+      } catch (FileNotFoundException e) {
+        // Another coordinator has deleted the record.
+      } catch (EOFException | UTFDataFormatException e) {
+        throw new IOException(
+            file.getPath()
+                + " is damaged or has a newer format. Restore it, or delete it to give up its record",
+            e);
+      }
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.nyala.server.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nyala.engine.testing.InMemoryRecords;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileSystem;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class CopiedRecordsTest {
+  private static final String NAME = "tables/7/hive:1:db:" + "t".repeat(300);
+
+  @TempDir private Path directory;
+  private final InMemoryRecords zooKeeper = new InMemoryRecords();
+
+  private CopiedRecords open() throws IOException {
+    return new CopiedRecords(
+        zooKeeper.connect(),
+        new RecordFiles(
+            FileSystem.getLocal(new Configuration()).getRaw(),
+            new org.apache.hadoop.fs.Path(directory + "/copies")),
+        "tables");
+  }
+
+  private void loseData() {
+    zooKeeper.namesBelow("").forEach(name -> zooKeeper.connect().delete(name, -1));
+    assertThat(zooKeeper.namesBelow("")).isEmpty();
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+
+  @Test
+  void runningAndNewCoordinatorsFindTheLastStateAfterALoss() throws IOException {
+    try (CopiedRecords running = open();
+        CopiedRecords started = open()) {
+      running.create(NAME, bytes("first"));
+      running.replace(NAME, 0, bytes("second"));
+      running.create("tables/7/gone", bytes("deleted"));
+      running.delete("tables/7/gone", 0);
+
+      loseData();
+      assertThat(running.list("tables/7")).hasSize(1);
+      loseData();
+      assertThat(started.create(NAME, bytes("from nothing"))).isFalse();
+      loseData();
+      started.catchUp();
+      loseData();
+      assertThat(started.read(NAME).orElseThrow().content()).isEqualTo(bytes("second"));
+    }
+  }
+
+  @Test
+  void changesOfAnOlderCoordinatorAreCopiedAtTheStart() throws IOException {
+    zooKeeper.connect().create(NAME, bytes("old"));
+    try (CopiedRecords records = open()) {
+      records.create("tables/7/gone", bytes("deleted"));
+      zooKeeper.connect().delete("tables/7/gone", 0);
+      records.catchUp();
+      loseData();
+      assertThat(records.read(NAME).orElseThrow().content()).isEqualTo(bytes("old"));
+      assertThat(records.read("tables/7/gone")).isEmpty();
+    }
+  }
+
+  @Test
+  void aRefusedCopyFollowsLater() throws IOException {
+    try (CopiedRecords records = open()) {
+      records.catchUp();
+      Path obstacle = Files.createFile(directory.resolve("copies"));
+      assertThat(records.create(NAME, bytes("late"))).isTrue();
+      Files.delete(obstacle);
+      records.catchUp();
+      loseData();
+      assertThat(records.read(NAME)).isPresent();
+    }
+  }
+
+  @Test
+  void aDamagedCopyDoesNotCountAsNoRecord() throws IOException {
+    try (CopiedRecords records = open()) {
+      records.create(NAME, bytes("content"));
+      Path file = directory.resolve("copies").toFile().listFiles()[0].toPath();
+      byte[] whole = Files.readAllBytes(file);
+      Files.write(file, Arrays.copyOf(whole, whole.length - 1));
+      loseData();
+      assertThatThrownBy(() -> records.read(NAME)).hasMessageContaining(file + " is damaged");
+      Files.write(file, whole);
+      assertThat(records.read(NAME)).isPresent();
+    }
+  }
+}
