@@ -1,6 +1,7 @@
 package io.nyala.spi.sql;
 
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * Splits any text into SQL tokens, in linear time and constant memory. Quotes and comments end
@@ -20,39 +21,45 @@ public final class SqlTokenizer {
     END
   }
 
+  private static final Pattern COMMAND =
+      Pattern.compile("(?i)(set|reset|(add|list|delete)\\s++(jar|file|archive)s?)\\s");
+
   private final String text;
   private final boolean skipsGaps;
   private Kind kind = Kind.END;
   private int start;
+  private boolean isBeforeStatement = true;
 
   /** The end of the current token; -1 until it is needed. */
   private int end;
 
   /** The start of the first block comment whose nested comments are not all closed. */
-  private int unbalancedFrom = Integer.MAX_VALUE;
+  private int unbalancedFrom;
 
-  /** The start of the last comment after that one which has not nested, although it could. */
+  /** The last position that is read differently because a comment has not nested. */
   private int lastAmbiguous = -1;
 
   /** Starts at the first token, and skips white space and comments. */
   public SqlTokenizer(String text) {
-    this(text, true);
+    this(text, true, Integer.MAX_VALUE);
   }
 
-  private SqlTokenizer(String text, boolean skipsGaps) {
+  private SqlTokenizer(String text, boolean skipsGaps, int unbalancedFrom) {
     this.text = text;
     this.skipsGaps = skipsGaps;
+    this.unbalancedFrom = unbalancedFrom;
     moveTo(0);
   }
 
   /** Returns a tokenizer for which white space and comments are tokens too. */
   public static SqlTokenizer withGaps(String text) {
-    return new SqlTokenizer(text, false);
+    return new SqlTokenizer(text, false, Integer.MAX_VALUE);
   }
 
   /**
    * Returns whether a comment inside a statement may end elsewhere if only a part of the statement
-   * is read, because an earlier comment does not balance.
+   * is read, because an earlier comment does not balance. Also true if Hive's lexer would end a
+   * leading comment inside a command. Such a text must not reach that lexer.
    */
   public static boolean hasAmbiguousComment(String statement) {
     SqlTokenizer tokens = new SqlTokenizer(statement);
@@ -160,6 +167,7 @@ public final class SqlTokenizer {
     for (start = Math.min(position, text.length()); ; start = end()) {
       end = -1;
       kind = start == text.length() ? Kind.END : kindOf(text.charAt(start));
+      isBeforeStatement = isAtGap() ? isBeforeStatement : text.startsWith(";", start);
       if (!skipsGaps || !isAtGap()) {
         return;
       }
@@ -216,15 +224,34 @@ public final class SqlTokenizer {
       depth += change;
       i += change == 0 ? 1 : 2;
       if (depth == 0) {
-        return i;
+        if (!isBeforeStatement || !endsInsideCommand(i)) {
+          return i;
+        }
+        lastAmbiguous = Math.max(lastAmbiguous, i);
+        break;
       }
     }
     unbalancedFrom = Math.min(unbalancedFrom, start);
     int close = text.indexOf("*/", start + 2);
     int after = close < 0 ? text.length() : close + 2;
     if (start > unbalancedFrom && text.substring(start + 2, after).contains("/*")) {
-      lastAmbiguous = start;
+      lastAmbiguous = Math.max(lastAmbiguous, start);
     }
     return after;
+  }
+
+  /**
+   * Returns whether the current comment balances only with a wildcard in the command after it. A
+   * closing mark between blanks is no wildcard: it ends a command that is commented out.
+   */
+  private boolean endsInsideCommand(int nestedEnd) {
+    if (nestedEnd < text.length()
+        && Character.isWhitespace(text.charAt(nestedEnd))
+        && Character.isWhitespace(text.charAt(nestedEnd - 3))) {
+      return false;
+    }
+    String comment = text.substring(start, nestedEnd);
+    int firstWord = new SqlTokenizer(comment, true, 0).position();
+    return COMMAND.matcher(comment).region(firstWord, comment.length()).lookingAt();
   }
 }

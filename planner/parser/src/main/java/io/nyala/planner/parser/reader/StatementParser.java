@@ -66,8 +66,7 @@ public final class StatementParser {
     if (statement.contains("/*")
         && SqlTokenizer.hasAmbiguousComment(text)
         && CommandReader.read(new StatementCursor(statement)).isEmpty()) {
-      throw HiveErrors.syntaxError(
-          "a comment is not closed. Comments nest, so write one */ for each /*");
+      throw unclosedCommentError();
     }
     if (settings.doubleQuotedNames()
         && hasEscapedDoubleQuote(statement)
@@ -163,6 +162,9 @@ public final class StatementParser {
 
   /** Parses one expression, for example the row filter or column mask of an access policy. */
   public SqlExpression parseExpression(String text) {
+    if (SqlTokenizer.hasAmbiguousComment(text)) {
+      throw unclosedCommentError();
+    }
     return withClientErrors(
         () -> {
           HiveGrammar.Parsed parsed = grammar.expression(text);
@@ -229,5 +231,10 @@ public final class StatementParser {
       }
     }
     return false;
+  }
+
+  private static NyalaException unclosedCommentError() {
+    return HiveErrors.syntaxError(
+        "a comment is not closed. Comments nest, so write one */ for each /*");
   }
 }

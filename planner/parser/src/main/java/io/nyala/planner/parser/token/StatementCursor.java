@@ -83,7 +83,10 @@ public final class StatementCursor {
 
   /** Returns the text after the current word; see {@link ScriptSplitter#withoutComments}. */
   public String commandArguments(boolean hasValue) {
-    return ScriptSplitter.withoutComments(" " + text.substring(tokens.end()), true, hasValue)
+    // The command's word stays in front, because a comment before a statement has its own rule.
+    String word = tokens.current();
+    return ScriptSplitter.withoutComments(word + " " + text.substring(tokens.end()), true, hasValue)
+        .substring(word.length())
         .strip();
   }
 

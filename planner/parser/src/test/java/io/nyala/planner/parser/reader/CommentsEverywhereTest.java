@@ -8,6 +8,7 @@ import io.nyala.planner.grammar.hive.GrammarLimits;
 import io.nyala.planner.grammar.hive.HiveLexer;
 import io.nyala.planner.grammar.hive.ParseSettings;
 import io.nyala.planner.parser.SessionStatement;
+import io.nyala.planner.parser.token.ScriptSplitter;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.sql.SqlTokenizer;
@@ -118,6 +119,57 @@ class CommentsEverywhereTest {
     }
     assertThat(parser.parse("add jars /a/*.jar /*/b/*/c--d /*.jar").toString())
         .contains("[/a/*.jar, /*/b/*/c--d, /*.jar]");
+  }
+
+  @Test
+  void wildcardInCommandDoesNotCloseTheCommentBeforeIt() {
+    for (String before :
+        List.of(
+            "/* /data/*.csv */ ", "-- c\n/* a/*.x */ /* b/*.y */", "/* /* */ */; /* /*.csv */")) {
+      for (String command :
+          List.of(
+              "set a=/d=*/b",
+              "SET a='/d=*/e=*/'",
+              "set a=0 */5",
+              "set a=/d=*/select 1",
+              "reset a*/b",
+              "add jar /v*/a.jar",
+              "delete files /v*/")) {
+        String text = before + command;
+        assertThat(parser.parse(text)).as(text).isEqualTo(parser.parse(command));
+        assertThat(ScriptSplitter.split("use d;" + text + ";use e")).hasSize(3);
+        // The audit reads these tokens.
+        SqlTokenizer tokens = SqlTokenizer.withGaps(text);
+        while (tokens.isAtGap() || tokens.isAt(";")) {
+          tokens.advance();
+        }
+        assertThat(tokens.position()).as(text).isEqualTo(before.length());
+      }
+    }
+  }
+
+  @Test
+  void commandThatIsCommentedOutStaysAComment() {
+    for (String text :
+        List.of(
+            "/* /* c */ set a=1; */ reset b",
+            "/*/* c */ add more*/reset b",
+            "reset /* /* c */ set a*/ b")) {
+      assertThat(parser.parse(text)).as(text).isEqualTo(parser.parse("reset b"));
+    }
+  }
+
+  @Test
+  void textThatIsAuditedAsCommandNeverReachesHivesLexer() {
+    for (String text :
+        List.of(
+            "/* /* */ set role r --*/ drop table t",
+            ";/* /* */ set role r --*/ drop table t",
+            "/* /* */ /* /* */ set role r --*/*/ drop table t")) {
+      assertThatThrownBy(() -> parser.parse(text)).hasMessageContaining("a comment is not closed");
+    }
+    assertThatThrownBy(() -> parser.parseExpression("/* /* */ set --*/ a = 1"))
+        .hasMessageContaining("a comment is not closed");
   }
 
   @Test
