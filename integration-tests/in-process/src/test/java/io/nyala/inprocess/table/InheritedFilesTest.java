@@ -225,4 +225,49 @@ final class InheritedFilesTest {
         "truncate table old");
     assertThat(rows("old")).isEqualTo("[]");
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void rowsThatADropKeepsForASnapshotTableDoNotComeBack(boolean dropsTable) {
+    String create = "create external table t (a int) partitioned by (p int) stored as orc" + PURGE;
+    run(create, "insert into t values (1, 1)", "create table trial (a int) stored by iceberg");
+    File file =
+        server
+            .location("t")
+            .resolve("p=1")
+            .toFile()
+            .listFiles((parent, name) -> !name.matches("[._].*"))[0];
+    var trial = server.icebergTable("trial");
+    trial
+        .updateProperties()
+        .set("snapshot", "true")
+        .set(
+            "schema.name-mapping.default",
+            NameMappingParser.toJson(MappingUtil.create(trial.schema())))
+        .commit();
+    trial
+        .newAppend()
+        .appendFile(
+            DataFiles.builder(trial.spec())
+                .withPath("file:" + file)
+                .withFormat("orc")
+                .withFileSizeInBytes(file.length())
+                .withRecordCount(1)
+                .build())
+        .commit();
+    run(
+        "create external table unrelated (a int) location '~/unrelated'",
+        "insert into t values (2, 1), (3, 2)",
+        "insert overwrite table t partition (p=2) values (4)");
+    assertThat(rows("t")).isEqualTo("[[1], [2], [4]]");
+
+    if (dropsTable) {
+      run("drop table t", create);
+    } else {
+      run("alter table t drop partition (p=1)");
+    }
+    assertThat(admin.ask("insert into t values (5, 1)").error()).contains("would come back");
+    run("drop table trial purge");
+    assertThat(file).exists();
+  }
 }

@@ -91,7 +91,8 @@ public record KeptRows(HdfsAccess hdfs) {
     }
     return path.depth() == directory.depth()
         && (owner.kind() == DirectoryOwner.Kind.TABLE
-            || owner.kind() == DirectoryOwner.Kind.PARTITION);
+            || owner.kind() == DirectoryOwner.Kind.PARTITION
+            || owner.kind() == DirectoryOwner.Kind.DATA_PATH);
   }
 
   /** Returns whether a drop of the table has kept the directory, and it still has rows. */
