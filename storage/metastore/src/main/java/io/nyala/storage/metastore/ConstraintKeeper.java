@@ -474,15 +474,12 @@ public final class ConstraintKeeper {
       }
       for (DeclaredConstraint each :
           wanted.stream().sorted(Comparator.comparing(DeclaredConstraint::isForeignKey)).toList()) {
-        boolean isMissing = note.changesColumns() || !each.isNamedIn(present);
-        if (each.refersToOwnTable() && note.before().contains(each)) {
-          SelfReferences keys = new SelfReferences(catalog.router().client(), note);
-          keys.dropCarrier(each);
-          if (isMissing && !isObsolete(each)) {
-            keys.add(each);
-            keys.dropCarrier(each);
-          }
-        } else if (isMissing) {
+        if (!note.changesColumns() && each.isNamedIn(present)) {
+          continue;
+        }
+        if (each.refersToOwnTable() && note.before().contains(each) && !isObsolete(each)) {
+          new SelfReferences(catalog.router().client(), note).add(each);
+        } else {
           add(each, mayFail);
         }
       }
@@ -547,6 +544,7 @@ public final class ConstraintKeeper {
     try {
       return ChangeGate.ALLOW_ALL.runAsCurrentGate(
           () -> {
+            new SelfReferences(catalog.router().client(), note).dropCarriers();
             ConstraintNote rest = withoutGone(note, note.tables());
             // The metastore has never accepted a foreign key that the interrupted statement
             // declared.
@@ -554,7 +552,9 @@ public final class ConstraintKeeper {
                 rest,
                 wantedBy(rest),
                 each ->
-                    (each.isForeignKey() && !each.isNamedIn(note.before())) || isObsolete(each));
+                    (each.isForeignKey() && !each.isNamedIn(note.before()))
+                        || each.refersToOwnTable()
+                        || isObsolete(each));
             journal.ifPresent(files -> files.delete(note));
             return true;
           });

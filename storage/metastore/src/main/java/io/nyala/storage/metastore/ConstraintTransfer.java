@@ -160,7 +160,7 @@ public final class ConstraintTransfer {
           throw refusal(declared, "refers to a table that the metastore does not name");
         }
         if (declared.refersToOwnTable()) {
-          throw refusal(declared, "refers to its own table, so the metastore cannot add it again");
+          throw refusal(declared, "refers to its own table");
         }
         before.add(declared);
         after.add(moved);

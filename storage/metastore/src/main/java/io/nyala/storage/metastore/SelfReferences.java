@@ -8,6 +8,7 @@ import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
 import org.apache.hadoop.hive.metastore.api.NoSuchObjectException;
 import org.apache.hadoop.hive.metastore.api.SQLUniqueConstraint;
@@ -28,9 +29,7 @@ record SelfReferences(MetastoreClient client, ConstraintNote note) {
         + UUID.nameUUIDFromBytes(note.id().getBytes(UTF_8)).toString().replace("-", "");
   }
 
-  /**
-   * Adds the key. The caller checks that the table has the referenced key, and drops the carrier.
-   */
+  /** Adds the key. The caller checks that the table has the referenced key. */
   void add(DeclaredConstraint key) {
     List<String> columns = key.constraint().referencedColumns();
     StorageDescriptor storage = new StorageDescriptor();
@@ -41,6 +40,12 @@ record SelfReferences(MetastoreClient client, ConstraintNote note) {
     carrier.setTableName(carrierName());
     carrier.setTableType(TableKind.VIRTUAL_VIEW.name());
     carrier.setSd(storage);
+    // Other engines can list the view, and expect a text.
+    carrier.setViewOriginalText(
+        columns.stream()
+            .map(name -> "'' AS `" + name.replace("`", "``") + "`")
+            .collect(Collectors.joining(", ", "SELECT ", "")));
+    carrier.setViewExpandedText(carrier.getViewOriginalText());
     List<SQLUniqueConstraint> unique =
         ConstraintStore.toUniqueConstraints(
             new TableName(carrier.getDbName(), carrierName()),
@@ -58,10 +63,15 @@ record SelfReferences(MetastoreClient client, ConstraintNote note) {
                     List.of(),
                     List.of(),
                     List.of())));
+    dropCarrier(key);
   }
 
-  /** Drops the carrier of a key, if it exists. */
-  void dropCarrier(DeclaredConstraint key) {
+  /** Drops the carriers of earlier attempts, even if the tables of their keys are gone. */
+  void dropCarriers() {
+    note.before().stream().filter(DeclaredConstraint::refersToOwnTable).forEach(this::dropCarrier);
+  }
+
+  private void dropCarrier(DeclaredConstraint key) {
     client.callIdempotent(
         "drop " + carrierName(),
         c -> {
