@@ -593,4 +593,53 @@ final class DroppedFilesTest {
 
     assertThat(rows("t")).isEqualTo("[]");
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', false, drop table t",
+    "temporary, false, drop table t",
+    "'', true, alter table t drop partition (p=1)"
+  })
+  void rowsThatATemporaryTableHasWrittenOutliveAnotherTableOfItsDirectory(
+      String kind, boolean isPartitioned, String drop) {
+    String rest =
+        (isPartitioned ? "(a int) partitioned by (p int)" : "(a int, p int)") + " location '~/d'";
+    run(
+        "create temporary table e " + rest,
+        "insert into e values (1, 1)",
+        "create " + kind + " table t " + rest,
+        "insert into t values (2, 1)");
+    server.storage().catalog().metastore().router().temporaryTables().removeUnusedDirectories();
+    run(drop);
+    assertThat(rows("e")).isEqualTo("[[1, 1], [2, 1]]");
+  }
+
+  @Test
+  void temporaryTableThatOnlyReadsKeepsNoFiles() {
+    run(
+        "create table t as select 1 a",
+        "create temporary external table e (a int) location '~/t'",
+        "select * from e",
+        "drop table t");
+    assertThat(directory.resolve("warehouse/x.db/t")).doesNotExist();
+  }
+
+  @Test
+  void temporaryTableRemovesItsOwnRows() {
+    run(
+        "create temporary table e (a int) partitioned by (p int) stored as orc location '~/e'",
+        "alter table e add partition (p=2) location '~/f'",
+        "insert into e values (1, 1), (1, 2)",
+        "truncate table e",
+        "insert into e values (2, 1), (2, 2)",
+        "insert overwrite table e values (3, 1), (3, 2)",
+        "insert into e values (2, 1), (2, 2)",
+        "alter table e partition (p=1) concatenate",
+        "alter table e partition (p=2) concatenate",
+        "alter table e drop partition (p>0)",
+        "insert into e values (4, 1)");
+    assertThat(rows("e")).isEqualTo("[[4, 1]]");
+    run("drop table e");
+    assertThat(directory.resolve("warehouse/x.db")).isEmptyDirectory();
+  }
 }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.FSDataOutputStream;
@@ -191,6 +192,13 @@ public final class TemporaryDirectories {
    * @param creator the user who created the table
    */
   public void delete(String location, String creator) {
+    delete(location, creator, owner -> false);
+  }
+
+  /**
+   * Like {@link #delete(String, String)}, but ignores the accepted owners of the directory itself.
+   */
+  public void delete(String location, String creator, Predicate<DirectoryOwner> isOwn) {
     try {
       String user = hdfs.effectiveUser(creator);
       if (location.startsWith(root + "/")
@@ -200,7 +208,10 @@ public final class TemporaryDirectories {
         // The user has chosen the location, so other tables may lie inside.
         hdfs.asUser(user)
             .userFiles()
-            .remove(List.of(hdfs.qualify(location)), owner -> false, true)
+            .remove(
+                List.of(hdfs.qualify(location)),
+                isOwn.and(owner -> owner.isAt(new Path(location))),
+                true)
             .warnings()
             .forEach(warning -> LOG.warn("Removal of {}: {}", location, warning));
       }

@@ -22,6 +22,9 @@ import org.apache.hadoop.fs.permission.FsPermission;
  * with the table's id. Thread-safe; blocks on HDFS.
  */
 public final class TemporaryLocations {
+  /** Is recorded like a location, and tells that the table has written rows. */
+  public static final String WRITTEN = "written";
+
   private static final long LIFETIME_MILLIS = TimeUnit.HOURS.toMillis(1);
 
   /** A location of a temporary table or of one of its partitions. */
@@ -91,7 +94,11 @@ public final class TemporaryLocations {
                 location -> missing.put(fileName(id, location), new UsedLocation(id, location))));
     for (FileStatus file : list()) {
       long ageMillis = nowMillis - file.getModificationTime();
-      if (file.getLen() > 0 && missing.remove(file.getPath().getName()) != null) {
+      String name = file.getPath().getName();
+      boolean staysWritten =
+          name.equals(fileName(tableIdOf(file), WRITTEN))
+              && !byTableId.getOrDefault(tableIdOf(file), List.of()).isEmpty();
+      if (staysWritten || (file.getLen() > 0 && missing.remove(name) != null)) {
         if (ageMillis > LIFETIME_MILLIS / 6) {
           renew(file.getPath(), nowMillis);
         }

@@ -460,13 +460,22 @@ public final class TablesByLocation {
     requireKnownOwners(evidence, directories, isIgnored);
     Map<TableName, NavigableSet<String>> partitionNames = new HashMap<>();
     Map<Path, List<DirectoryOwner>> found = new HashMap<>();
-    OwnerMap temporary = OwnerMap.of(catalog.router().temporaryTables().owners());
+    var temporary = catalog.router().temporaryTables().ownersByWritten();
+    OwnerMap readers = OwnerMap.of(temporary.get(false));
+    OwnerMap writers = OwnerMap.of(temporary.get(true));
     for (Path directory : directories) {
       Set<DirectoryOwner> others = new LinkedHashSet<>();
       for (TableLocation alias : aliasesOf(directory.toString())) {
         List<DirectoryOwner> owners = new ArrayList<>(index.read(map -> map.atOrInside(alias)));
-        // A temporary table on the directory itself only looks at the rows that are to go.
-        temporary.atOrInside(alias).stream()
+        owners.addAll(writers.atOrInside(alias));
+        for (DirectoryOwner outer : writers.above(alias)) {
+          TableLocation root = TableLocation.of(outer.location());
+          if (alias.isPartitionOf(root)) {
+            owners.add(outer.withLocation(root.fileSystem() + alias.path()));
+          }
+        }
+        // A temporary reader on the directory itself only looks at the rows that are to go.
+        readers.atOrInside(alias).stream()
             .filter(owner -> !seenFrom(directory, owner).isAt(directory))
             .forEach(owners::add);
         for (DirectoryOwner outer : index.read(map -> map.above(alias))) {

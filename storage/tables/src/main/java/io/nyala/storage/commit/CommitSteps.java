@@ -94,8 +94,11 @@ public final class CommitSteps {
      */
     boolean removeDroppedRows(TableChange change, String hdfsUser);
 
-    /** Throws if the metastore refuses a call that both the change and its rollback need. */
-    void requireRevertible(TableChange change);
+    /**
+     * Precedes the decision, and records the write of a temporary table. Throws if the metastore
+     * refuses a call that both the change and its rollback need.
+     */
+    void prepare(TableChange change);
 
     /** Returns a table without using the cache; empty for a directory or a dropped table. */
     Optional<TableSnapshot> currentTable(TableName name);
@@ -218,8 +221,8 @@ public final class CommitSteps {
     }
   }
 
-  void requireRevertible(CommitRecord record) {
-    record.tables().forEach(catalog::requireRevertible);
+  void prepareCatalog(CommitRecord record) {
+    record.tables().forEach(catalog::prepare);
   }
 
   boolean removeDroppedRows(List<TableChange> changes, String hdfsUser) {

@@ -80,7 +80,8 @@ public record MetastoreCommitCatalog(
   }
 
   @Override
-  public void requireRevertible(TableChange change) {
+  public void prepare(TableChange change) {
+    catalog.metastore().router().temporaryTables().recordWrite(change.table());
     if (change.partitions().stream().anyMatch(one -> one.formatChange().isPresent())) {
       editor.requireAlterable(change.table());
     }

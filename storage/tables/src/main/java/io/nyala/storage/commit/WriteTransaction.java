@@ -329,7 +329,7 @@ public final class WriteTransaction implements StagedWrite {
               writeMarksUpdate.map(TableMarks.Update::tableKey).orElse(""),
               replacement(isMerge));
       writeTransactions.steps().requireHdfsPermissions(record);
-      writeTransactions.steps().requireRevertible(record);
+      writeTransactions.steps().prepareCatalog(record);
       writeTransactions.locks().requireThreadStillHoldsLocks();
       if (isMerge) {
         cancellation.check();

@@ -6,6 +6,8 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.hdfs.DirectoryOwner;
 import io.nyala.storage.hdfs.SessionMarkers;
 import io.nyala.storage.hdfs.TemporaryDirectories;
+import io.nyala.storage.hdfs.TemporaryLocations;
+import io.nyala.storage.hdfs.TemporaryLocations.UsedLocation;
 import io.nyala.storage.metastore.model.Constraint;
 import io.nyala.storage.partition.PartitionNames;
 import java.lang.reflect.InvocationHandler;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.hive.metastore.api.AddPartitionsRequest;
@@ -215,11 +218,27 @@ public final class TemporaryMetastore implements CatalogSource {
     }
   }
 
-  /** Returns the locations that users have chosen for temporary tables, on any coordinator. */
-  public List<DirectoryOwner> owners() {
-    return directories.chosenLocations().all().stream()
-        .map(used -> ownerOf(INTERNAL_DATABASE_PREFIX + used.tableId(), used.location()))
-        .toList();
+  /** Lets a table that is about to write keep its locations when other tables there are dropped. */
+  public void recordWrite(TableName name) {
+    if (isTemporary(name) && !chosenLocations(name).isEmpty()) {
+      directories.chosenLocations().add(idOf(name.database()), TemporaryLocations.WRITTEN);
+    }
+  }
+
+  /**
+   * Returns the locations that users have chosen for temporary tables, on any coordinator, split by
+   * whether the table has written rows.
+   */
+  public Map<Boolean, List<DirectoryOwner>> ownersByWritten() {
+    Set<UsedLocation> all = Set.copyOf(directories.chosenLocations().all());
+    return all.stream()
+        .filter(used -> !used.location().equals(TemporaryLocations.WRITTEN))
+        .collect(
+            Collectors.partitioningBy(
+                used -> all.contains(new UsedLocation(used.tableId(), TemporaryLocations.WRITTEN)),
+                Collectors.mapping(
+                    used -> ownerOf(INTERNAL_DATABASE_PREFIX + used.tableId(), used.location()),
+                    Collectors.toList())));
   }
 
   private DirectoryOwner ownerOf(String database, String location) {
@@ -297,11 +316,12 @@ public final class TemporaryMetastore implements CatalogSource {
     TemporaryTable dropped = tablesByInternalDatabase.remove(database);
     updateLocations(Set.of(database));
     if (dropped != null && deleteData && isDataDeletedOnDrop(dropped)) {
+      Predicate<DirectoryOwner> isOwn = owner -> owner.isInDatabase(database);
       dropped
           .partitions
           .values()
-          .forEach(one -> directories.delete(one.getSd().getLocation(), dropped.creator));
-      directories.delete(dropped.table.getSd().getLocation(), dropped.creator);
+          .forEach(one -> directories.delete(one.getSd().getLocation(), dropped.creator, isOwn));
+      directories.delete(dropped.table.getSd().getLocation(), dropped.creator, isOwn);
     }
     return dropped != null;
   }
@@ -354,7 +374,10 @@ public final class TemporaryMetastore implements CatalogSource {
     for (String name : request.getParts().getNames()) {
       Partition dropped = temporaryTable.partitions.remove(name);
       if (dropped != null && request.isDeleteData() && isDataDeletedOnDrop(temporaryTable)) {
-        directories.delete(dropped.getSd().getLocation(), temporaryTable.creator);
+        directories.delete(
+            dropped.getSd().getLocation(),
+            temporaryTable.creator,
+            owner -> owner.isInDatabase(request.getDbName()));
       }
     }
     updateLocations(Set.of(request.getDbName()));
