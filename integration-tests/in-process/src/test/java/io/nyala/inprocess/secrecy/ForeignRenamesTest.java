@@ -44,6 +44,7 @@ final class ForeignRenamesTest {
     lab = new SelfServiceLab(directory);
     sweep = lab.driver.seenNames().share(STORE, Clock.systemUTC());
     lab.run("admin", "grant all on database default to user sam");
+    sweep.run();
   }
 
   @AfterAll
@@ -517,5 +518,25 @@ final class ForeignRenamesTest {
     lab.server.storage().catalog().metastore().watch().setListener((before, name) -> {});
     change.accept(lab.server.storage().editors().tableEditor());
     restoreListener();
+  }
+
+  @Test
+  void aCoordinatorThatHasNotLoadedTheRecordsDoesNotGuess() {
+    create("before_start", "");
+    lab.save("admin", mask("default/before_start/b", maskItem("sam", "MASK_NULL")));
+    new SeenNames(
+            lab.services.enforcement().accessControl(), lab.server.storage().catalog().metastore())
+        .share(RECORDS.connect(), Clock.systemUTC())
+        .run();
+    renameTableInHive("before_start", "after_start");
+    sweep = lab.driver.seenNames().share(STORE, Clock.systemUTC());
+    STORE.cut();
+    try {
+      assertThat(lab.ask("sam", "select * from after_start").error()).contains("ZooKeeper");
+    } finally {
+      STORE.restore();
+      sweep.run();
+    }
+    assertClosed("after_start");
   }
 }

@@ -290,6 +290,7 @@ public final class Coordinator implements AutoCloseable {
     tenants.watch(all -> LOG.info("tenants in force: {}", all.size()));
     storage.followTenants(tenants);
     LastingRecords lasting = closeOnShutdown(LastingRecords.open(execution.zooKeeper(), storage));
+    lasting.awaitRestoration(startupTimeout);
     TenantDeclarationServices declarations =
         closeOnShutdown(
             new TenantDeclarationServices(
@@ -323,8 +324,7 @@ public final class Coordinator implements AutoCloseable {
         "nyala-policy-recovery",
         0,
         10_000,
-        SharedPolicyWrites.attach(
-            new ZooKeeperRecords(execution.zooKeeper(), "policies"), policies.privilegeStore()));
+        SharedPolicyWrites.attach(lasting.policyWrites(), policies.privilegeStore()));
     AtomicReference<RunningQueries> runningQueries = new AtomicReference<>();
     CatalogStatements catalogStatements =
         new CatalogStatements(

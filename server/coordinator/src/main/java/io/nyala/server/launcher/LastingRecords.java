@@ -8,16 +8,19 @@ import io.nyala.server.store.CopiedRecords;
 import io.nyala.server.store.RecordFiles;
 import io.nyala.storage.CoordinatorStorage;
 import java.net.URLEncoder;
+import java.time.Duration;
 import org.apache.hadoop.fs.Path;
 
 /** The records that restrict users, and must therefore outlast a loss of ZooKeeper's data. */
-record LastingRecords(CopiedRecords tenants, CopiedRecords pools, CopiedRecords names)
+record LastingRecords(
+    CopiedRecords tenants, CopiedRecords pools, CopiedRecords names, CopiedRecords policyWrites)
     implements AutoCloseable {
   static LastingRecords open(ZooKeeperConnection zooKeeper, CoordinatorStorage storage) {
     return new LastingRecords(
         open(new ZooKeeperRecords(zooKeeper, "tenants"), storage, "declarations", "earlier-grants"),
         open(new ZooKeeperRecords(zooKeeper, "pools"), storage, "definition"),
-        open(new ZooKeeperRecords(zooKeeper, "names"), storage, "tables"));
+        open(new ZooKeeperRecords(zooKeeper, "names"), storage, "tables").copyInBackground(),
+        open(new ZooKeeperRecords(zooKeeper, "policies"), storage, "writes"));
   }
 
   private static CopiedRecords open(
@@ -30,10 +33,17 @@ record LastingRecords(CopiedRecords tenants, CopiedRecords pools, CopiedRecords 
         .start();
   }
 
+  /** Waits for the records whose readers would start without them. Queries check the names. */
+  void awaitRestoration(Duration timeout) throws InterruptedException {
+    StartupWaits.awaitRecords("pools", () -> pools.read("definition"), timeout);
+    StartupWaits.awaitRecords("writes of policies", () -> policyWrites.list("writes"), timeout);
+  }
+
   @Override
   public void close() {
     tenants.close();
     pools.close();
     names.close();
+    policyWrites.close();
   }
 }

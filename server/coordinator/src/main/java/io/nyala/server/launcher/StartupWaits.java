@@ -1,5 +1,6 @@
 package io.nyala.server.launcher;
 
+import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.security.SecurityKeys;
 import io.nyala.security.ranger.PolicyEnforcement;
 import io.nyala.spi.config.SiteConfiguration;
@@ -56,6 +57,25 @@ final class StartupWaits {
               + SecurityKeys.POLICY_MAX_STALENESS_MILLIS.name()
               + ").",
           e);
+    }
+  }
+
+  static void awaitRecords(String subject, Runnable read, Duration startupTimeout)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + startupTimeout.toNanos();
+    while (true) {
+      try {
+        read.run();
+        return;
+      } catch (StoreUnavailableException e) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new NyalaException(
+              ErrorCode.STORAGE_ERROR,
+              "Cannot read the " + subject + " (" + e.getMessage() + "). Check ZooKeeper and HDFS.",
+              e);
+        }
+        TimeUnit.SECONDS.sleep(1);
+      }
     }
   }
 }

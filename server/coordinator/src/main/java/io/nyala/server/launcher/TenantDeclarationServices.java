@@ -1,7 +1,6 @@
 package io.nyala.server.launcher;
 
 import io.nyala.engine.cluster.ClusterMembership;
-import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.engine.cluster.VersionedRecords;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperConnection;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperRecords;
@@ -25,8 +24,6 @@ import io.nyala.server.web.WebRoutes;
 import io.nyala.server.web.route.TenantDeclarationRoutes;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.config.SiteConfiguration;
-import io.nyala.spi.error.ErrorCode;
-import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.tenant.StorageUsage;
@@ -76,28 +73,10 @@ final class TenantDeclarationServices implements AutoCloseable {
     this.tenants = tenants;
     this.store = new TenantStore(declarations, tenants);
     this.lock = new TenantChangeLock(new ZooKeeperRecords(zooKeeper, "tenants"), instanceId);
-    awaitTenants(startupTimeout);
+    StartupWaits.awaitRecords("tenants", store::refresh, startupTimeout);
     var unused =
         refreshThread.scheduleWithFixedDelay(
             this::refresh, REFRESH_INTERVAL_MILLIS, REFRESH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
-  }
-
-  private void awaitTenants(Duration startupTimeout) throws InterruptedException {
-    long deadline = System.nanoTime() + startupTimeout.toNanos();
-    while (true) {
-      try {
-        store.refresh();
-        return;
-      } catch (StoreUnavailableException e) {
-        if (System.nanoTime() - deadline > 0) {
-          throw new NyalaException(
-              ErrorCode.STORAGE_ERROR,
-              "Cannot read the tenants (" + e.getMessage() + "). Check ZooKeeper.",
-              e);
-        }
-        TimeUnit.MILLISECONDS.sleep(REFRESH_INTERVAL_MILLIS);
-      }
-    }
   }
 
   private void refresh() {

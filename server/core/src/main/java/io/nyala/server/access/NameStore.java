@@ -80,7 +80,10 @@ final class NameStore {
   private final Map<String, Long> databaseBytes = new ConcurrentHashMap<>();
   private volatile Optional<VersionedRecords> shared = Optional.empty();
 
+  private volatile boolean isLoaded;
+
   void share(VersionedRecords records) {
+    isLoaded = false;
     shared = Optional.of(records);
   }
 
@@ -95,6 +98,12 @@ final class NameStore {
                       String directory = ROOT + "/" + name;
                       load(records, directory, key -> !copiesIn(directory).containsKey(key));
                     }));
+    isLoaded = true;
+  }
+
+  /** Returns whether the copy in memory has once held all records. */
+  boolean isLoaded() {
+    return isLoaded;
   }
 
   /** Brings the result of {@link #copiesOf} up to date. */

@@ -276,7 +276,8 @@ public final class RenameAwareAccess implements AccessControlWrapper {
                     .liftsRestriction(policy))) {
       return Optional.of(TABLE_REASON);
     }
-    return !seen.isStored() && (policy.hasOwnRules() || mayBeRestricted(user, table))
+    return !seen.isStored()
+            && (seen.isUnknown() || policy.hasOwnRules() || mayBeRestricted(user, table))
         ? Optional.of(STORE_REASON)
         : Optional.empty();
   }

@@ -51,13 +51,15 @@ public final class SeenNames implements IdentifiedTable.Listener {
    * @param isSettled whether the policies are known to suit the present columns
    * @param formerTables the former names of the table, with the renames of columns since then
    * @param isStored false if the table needs a record that could not be read or written
+   * @param isUnknown whether neither the store nor a complete copy could tell the former names
    */
   record Comparison(
       NameRecord record,
       ColumnHistory history,
       boolean isSettled,
       Map<TableName, ColumnHistory> formerTables,
-      boolean isStored) {}
+      boolean isStored,
+      boolean isUnknown) {}
 
   /**
    * A table to compare.
@@ -144,7 +146,8 @@ public final class SeenNames implements IdentifiedTable.Listener {
         named.history(),
         named.isSettled(),
         own.formerTables(),
-        own.isStored() && named.isStored());
+        own.isStored() && named.isStored(),
+        own.isUnknown());
   }
 
   private Comparison cached(Sighting seen) {
@@ -167,9 +170,11 @@ public final class SeenNames implements IdentifiedTable.Listener {
   }
 
   private Comparison compareWithStore(Sighting seen) {
+    boolean isKnown = store.isLoaded();
     try {
       for (int attempt = 0; attempt < MAX_WRITE_ATTEMPTS; attempt++) {
         store.refresh(seen.key());
+        isKnown = true;
         Comparison result = compareWithCopies(seen, true);
         if (result.isStored()) {
           return result;
@@ -178,7 +183,16 @@ public final class SeenNames implements IdentifiedTable.Listener {
     } catch (StoreUnavailableException e) {
       LOG.warn("Cannot reach the record of {}: {}", seen.key().name(), e.getMessage());
     }
-    return compareWithCopies(seen, false);
+    Comparison copied = compareWithCopies(seen, false);
+    return isKnown
+        ? copied
+        : new Comparison(
+            copied.record(),
+            copied.history(),
+            copied.isSettled(),
+            copied.formerTables(),
+            false,
+            true);
   }
 
   private Comparison compareWithCopies(Sighting seen, boolean mayWrite) {
@@ -224,7 +238,7 @@ public final class SeenNames implements IdentifiedTable.Listener {
                 && baseline.columns().equals(columns)
                 && (table.isView() || ColumnRenames.readsByPosition(table)));
     return new Comparison(
-        record, seen.since(baseline.columns()), isSettled, formerTables, isStored);
+        record, seen.since(baseline.columns()), isSettled, formerTables, isStored, false);
   }
 
   private static Optional<Copy> ownEntry(List<Copy> entries, RecordKey key) {

@@ -22,6 +22,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,11 @@ import org.slf4j.LoggerFactory;
 public final class CopiedRecords implements VersionedRecords, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CopiedRecords.class);
   private static final String MARKER = "complete";
-  private static final long WAIT_SECONDS = 3;
+
+  /** Vanishes if ZooKeeper loses its data again during a restoration. */
+  private static final String WITNESS = "begun";
+
+  private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long RETRY_SECONDS = 10;
 
   private final VersionedRecords store;
@@ -50,6 +55,8 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
   private final Set<String> pending = ConcurrentHashMap.newKeySet();
 
   private volatile boolean hasComparedAll;
+  private volatile boolean awaitsCopies = true;
+  private volatile long restorationStartNanos;
   private Future<?> restoration = CompletableFuture.completedFuture(null); // guarded by this
 
   /**
@@ -64,6 +71,12 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
   /** Starts the periodic runs of {@link #catchUp}. */
   public CopiedRecords start() {
     var unused = threads.scheduleWithFixedDelay(this::catchUp, 0, RETRY_SECONDS, TimeUnit.SECONDS);
+    return this;
+  }
+
+  /** Leaves the copies to {@link #catchUp}, for records that are written by the thousand. */
+  public CopiedRecords copyInBackground() {
+    awaitsCopies = false;
     return this;
   }
 
@@ -106,14 +119,17 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
   private <T> T inCompleteStore(Supplier<T> request) {
     byte[] marker = contentOf(store.read(MARKER));
     if (marker.length == 0) {
-      await(this::startRestoration);
+      // A long restoration must not delay every query.
+      await(this::startRestoration, () -> restorationStartNanos + WAIT_NANOS - System.nanoTime());
       marker = contentOf(store.read(MARKER));
     }
-    T answer = request.get();
-    if (marker.length == 0 || !Arrays.equals(marker, contentOf(store.read(MARKER)))) {
-      throw new StoreUnavailableException("ZooKeeper has just lost its data; try again", null);
+    if (marker.length > 0) {
+      T answer = request.get();
+      if (Arrays.equals(marker, contentOf(store.read(MARKER)))) {
+        return answer;
+      }
     }
-    return answer;
+    throw new StoreUnavailableException("ZooKeeper has just lost its data; try again", null);
   }
 
   private static byte[] contentOf(Optional<StoredRecord> stored) {
@@ -122,12 +138,16 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
 
   private synchronized Future<?> startRestoration() {
     if (restoration.isDone()) {
+      restorationStartNanos = System.nanoTime();
       restoration = threads.submit(this::restore);
     }
     return restoration;
   }
 
   private boolean restore() throws IOException {
+    byte[] id = UUID.randomUUID().toString().getBytes(UTF_8);
+    boolean unused = store.create(WITNESS, id);
+    byte[] witness = contentOf(store.read(WITNESS));
     files.forEach(
         (name, content) -> {
           if (store.read(MARKER).isEmpty() && store.create(name, content)) {
@@ -135,12 +155,14 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
                 "ZooKeeper had lost the record {}; restored it from {}", name, files.directory());
           }
         });
-    return store.create(MARKER, UUID.randomUUID().toString().getBytes(UTF_8));
+    return witness.length > 0
+        && Arrays.equals(witness, contentOf(store.read(WITNESS)))
+        && store.create(MARKER, id);
   }
 
-  private void await(Supplier<Future<?>> task) {
+  private void await(Supplier<Future<?>> task, LongSupplier nanos) {
     try {
-      Uninterruptibles.getUninterruptibly(task.get(), WAIT_SECONDS, TimeUnit.SECONDS);
+      Uninterruptibles.getUninterruptibly(task.get(), nanos.getAsLong(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
       throw new StoreUnavailableException(
           "ZooKeeper and its copy in "
@@ -158,6 +180,9 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
     } finally {
       pending.add(name); // A write that has failed may have taken effect.
     }
+    if (!awaitsCopies) {
+      return isWritten;
+    }
     try {
       await(
           () ->
@@ -165,7 +190,8 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
                   () -> {
                     copy(name);
                     return name;
-                  }));
+                  }),
+          () -> WAIT_NANOS);
     } catch (StoreUnavailableException e) {
       LOG.warn("{}", e.getMessage());
     }

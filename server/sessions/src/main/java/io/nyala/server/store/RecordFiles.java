@@ -18,6 +18,7 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.hdfs.DistributedFileSystem;
 
 /**
@@ -56,6 +57,10 @@ public record RecordFiles(FileSystem fileSystem, Path directory) {
   }
 
   private void replace(Path file, byte[] content) throws IOException {
+    if (!fileSystem.exists(directory)) {
+      fileSystem.mkdirs(directory.getParent());
+      fileSystem.mkdirs(directory, new FsPermission("700"));
+    }
     Path temporary = new Path(directory, "_" + UUID.randomUUID());
     try {
       HdfsOutput.writeSmallFile(fileSystem, temporary, content, HdfsOutput.Option.SYNC);

@@ -8,9 +8,12 @@ import io.nyala.engine.testing.InMemoryRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FilterFileSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,11 +24,13 @@ final class CopiedRecordsTest {
   private final InMemoryRecords zooKeeper = new InMemoryRecords();
 
   private CopiedRecords open() throws IOException {
+    return open(FileSystem.getLocal(new Configuration()).getRaw());
+  }
+
+  private CopiedRecords open(FileSystem files) {
     return new CopiedRecords(
         zooKeeper.connect(),
-        new RecordFiles(
-            FileSystem.getLocal(new Configuration()).getRaw(),
-            new org.apache.hadoop.fs.Path(directory + "/copies")),
+        new RecordFiles(files, new org.apache.hadoop.fs.Path(directory + "/copies")),
         "tables");
   }
 
@@ -95,6 +100,42 @@ final class CopiedRecordsTest {
       assertThatThrownBy(() -> records.read(NAME)).hasMessageContaining(file + " is damaged");
       Files.write(file, whole);
       assertThat(records.read(NAME)).isPresent();
+    }
+  }
+
+  @Test
+  void copiesArePrivateAndCanFollowInTheBackground() throws IOException {
+    try (CopiedRecords records = open().copyInBackground()) {
+      records.create(NAME, bytes("content"));
+      assertThat(directory.resolve("copies")).doesNotExist();
+      records.catchUp();
+      assertThat(Files.getPosixFilePermissions(directory.resolve("copies")))
+          .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    }
+  }
+
+  @Test
+  void aSecondLossDuringTheRestorationIsNoticed() throws IOException {
+    try (CopiedRecords records = open()) {
+      records.create("tables/a", bytes("a"));
+      records.create("tables/b", bytes("b"));
+    }
+    loseData();
+    FileSystem losing =
+        new FilterFileSystem(FileSystem.getLocal(new Configuration()).getRaw()) {
+          private int opened;
+
+          @Override
+          public FSDataInputStream open(org.apache.hadoop.fs.Path file) throws IOException {
+            if (++opened == 2) {
+              loseData();
+            }
+            return super.open(file);
+          }
+        };
+    try (CopiedRecords records = open(losing)) {
+      assertThatThrownBy(() -> records.list("tables")).hasMessageContaining("lost its data");
+      assertThat(records.list("tables")).hasSize(2);
     }
   }
 }

@@ -34,14 +34,14 @@ final class Leftovers {
   private static final String RECORDS = "/nyala/coordinators/takeover";
 
   /**
-   * Files that stay by design: the audit, the query history, the cost ledger, the notes on failed
-   * commits (two days), the marks of sessions that were taken over (one day), and the records of
-   * ended writes (ten minutes).
+   * Files that stay by design: the copies of ZooKeeper's records, the audit, the query history, the
+   * cost ledger, the notes on failed commits (two days), the marks of sessions that were taken over
+   * (one day), and the records of ended writes (ten minutes).
    */
   private static final Pattern KEPT_FILES =
       Pattern.compile(
           "/history/day=[-0-9]+/[^/]+[.](queries|operators|profiles|index)$|/costs/[-0-9]+_[^/]+[.]json$|"
-              + "/audit/|/outcomes/|/discarded/|/sessions/[^/]*[.]taken[.]|[.]finished$");
+              + "/commits/zookeeper/|/audit/|/outcomes/|/discarded/|/sessions/[^/]*[.]taken[.]|[.]finished$");
 
   /**
    * The queries of a coordinator share a read-only transaction for a minute, and it ends at the

@@ -8,20 +8,26 @@ import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.engine.cluster.VersionedRecords;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperConnection;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperRecords;
+import io.nyala.server.store.CopiedRecords;
+import io.nyala.server.store.RecordFiles;
 import io.nyala.server.store.SharedStore;
 import io.nyala.server.takeover.MovingClient;
 import io.nyala.server.testing.KerberosZooKeeper;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.transport.testing.LoopbackProxy;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileSystem;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,5 +120,33 @@ final class ZooKeeperRecordsTest {
       }
       return fromClient || !isCut.get();
     };
+  }
+
+  /** The empty server refuses the old session, so the client must give that session up. */
+  @Test
+  @Tag("slow")
+  void aRunningCoordinatorRestoresItsRecordsInAnEmptyServer(@TempDir Path directory)
+      throws Exception {
+    RecordFiles files =
+        new RecordFiles(
+            FileSystem.getLocal(new Configuration()).getRaw(),
+            new org.apache.hadoop.fs.Path(directory + "/copies"));
+    try (KerberosZooKeeper zooKeeper = new KerberosZooKeeper(directory);
+        ZooKeeperConnection connection = zooKeeper.connect("nyala/localhost");
+        CopiedRecords records = new CopiedRecords(new ZooKeeperRecords(connection), files, "a")) {
+      assertThat(records.create("a/b", bytes("kept"))).isTrue();
+      int port = zooKeeper.port();
+      zooKeeper.stop();
+      Files.move(directory.resolve("version-2"), directory.resolve("lost"));
+      zooKeeper.start(port);
+      awaitThat(() -> answers(records));
+      assertThat(records.read("a/b").orElseThrow().content()).isEqualTo(bytes("kept"));
+      for (String path : List.of("", "/takeover", "/takeover/complete", "/takeover/a/b")) {
+        assertThat(
+                zooKeeper.server().getZKDatabase().getACL("/nyala/coordinators" + path, new Stat()))
+            .extracting(entry -> entry.getId().getId())
+            .isEqualTo(KerberosZooKeeper.COORDINATORS);
+      }
+    }
   }
 }

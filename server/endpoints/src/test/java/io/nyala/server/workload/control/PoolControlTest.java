@@ -234,4 +234,18 @@ final class PoolControlTest {
     assertThat(file.problem().orElseThrow()).contains("belongs to the tenant");
     assertThat(store.current().revision()).isZero();
   }
+
+  @Test
+  void theRevisionGoesOnAfterTheRecordIsRestored() throws Exception {
+    try (TestWebServer web = openWebServer()) {
+      String first = web.send("hue", "PUT", DEFINITION, TWO_POOLS).body();
+      String second = web.send("hue", "PUT", DEFINITION, first).body();
+      var stored = connection.read("definition").orElseThrow();
+      connection.delete("definition", stored.version());
+      connection.create("definition", stored.content());
+      assertThat(web.send("hue", "PUT", DEFINITION, first).statusCode()).isEqualTo(409);
+      assertThat(web.send("hue", "PUT", DEFINITION, second).statusCode()).isEqualTo(200);
+      assertThat(store.current().revision()).isEqualTo(3);
+    }
+  }
 }
