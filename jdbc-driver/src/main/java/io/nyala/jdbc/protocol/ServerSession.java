@@ -3,7 +3,6 @@ package io.nyala.jdbc.protocol;
 import io.nyala.jdbc.upload.FileUpload;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Map;
 import java.util.function.LongConsumer;
 
 /**
@@ -156,9 +155,6 @@ public interface ServerSession extends AutoCloseable {
 
   /** Sets how long each call waits for its answer; 0 waits forever. */
   void setTimeout(int millis) throws SQLException;
-
-  /** Returns the configuration that the server sent when the session was opened. */
-  Map<String, String> sessionConfiguration();
 
   @Override
   void close() throws SQLException;

@@ -542,11 +542,6 @@ public final class ThriftSession implements ServerSession {
   }
 
   @Override
-  public Map<String, String> sessionConfiguration() {
-    return serverConfiguration;
-  }
-
-  @Override
   public void close() throws SQLException {
     if (!channel.isOpen()) {
       return;

@@ -36,12 +36,6 @@ public final class NestedValueFormatter {
 
   /**
    * @param zone the time zone in which TIMESTAMP WITH LOCAL TIME ZONE values are printed
-   */
-  public NestedValueFormatter(ZoneId zone) {
-    this(zone, false);
-  }
-
-  /**
    * @param encodesBinary whether BINARY is written as quoted Base64, which can be parsed
    */
   public NestedValueFormatter(ZoneId zone, boolean encodesBinary) {

@@ -3,7 +3,7 @@
  * in a bucketed table. Hive's hash in the style of Java's hashCode implements the SQL function
  * hash(). Nyala's own fast hash, {@link io.nyala.semantics.hash.ValueHash}, is used in joins and
  * aggregations. Message digests such as SHA-256 are in {@code io.nyala.semantics.kernel}. Read
- * first: {@link io.nyala.semantics.hash.BucketHash}.
+ * first: {@link io.nyala.semantics.hash.HiveHashes}.
  */
 @NullMarked
 package io.nyala.semantics.hash;

@@ -2,8 +2,6 @@ package io.nyala.semantics.hash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nyala.spi.expression.Expression.Literal;
-import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.ConstantVector;
 import io.nyala.spi.vector.DictionaryVector;
@@ -11,13 +9,12 @@ import io.nyala.spi.vector.DoubleVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Single values are checked against Hive in the table of answers; here: rows, encodings, and Hive's
- * own Murmur3.
+ * Values and rows are checked against Hive in the table of answers; here: encodings and Hive's own
+ * Murmur3.
  */
 class HashesTest {
   @Test
@@ -32,17 +29,6 @@ class HashesTest {
       System.arraycopy(bytes, 0, shifted, 3, bytes.length);
       assertThat(Murmur3.hash(shifted, 3, bytes.length)).isEqualTo(hives);
     }
-  }
-
-  @Test
-  void rowsHashAsHiveCombinesThem() {
-    // murmur_hash(1, 'abc') on HiveServer2 4.0.1
-    assertThat(
-            BucketHash.hash(
-                List.of(new Literal(DataType.INT, 1L), new Literal(DataType.STRING, "abc"))))
-        .isEqualTo(1_415_768_340);
-    assertThat(BucketHash.hash(List.of(new Literal(DataType.INT, null)))).isZero();
-    assertThat(BucketHash.bucket(-1_189_436_623, 8)).isBetween(0, 7);
   }
 
   private static BytesVector texts(boolean[] nulls, String... values) {
@@ -72,13 +58,6 @@ class HashesTest {
             "a longer text");
     Vector constant = new ConstantVector(5, new LongVector(1, null, new long[] {42}));
     Vector numbers = new LongVector(5, null, new long[] {42, 42, 42, 42, 42});
-    DataType[] types = {DataType.STRING, DataType.BIGINT};
-    int[] first = new int[5];
-    int[] second = new int[5];
-    BucketHash.hash(new Vector[] {dictionary, constant}, types, 5, first);
-    BucketHash.hash(new Vector[] {flat, numbers}, types, 5, second);
-    assertThat(first).isEqualTo(second);
-    assertThat(first[2]).isEqualTo(Murmur3.hashLong(42));
     long[] x = new long[5];
     long[] y = new long[5];
     ValueHash.hash(new Vector[] {dictionary, constant}, 5, 9, x);

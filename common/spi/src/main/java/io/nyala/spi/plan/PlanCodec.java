@@ -1,6 +1,5 @@
 package io.nyala.spi.plan;
 
-import io.nyala.spi.expression.Expression;
 import io.nyala.spi.session.QueryConstants;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.wire.WireReader;
@@ -162,20 +161,5 @@ public final class PlanCodec {
 
   public static Split readSplit(WireReader in) {
     return ScanAndWriteCodec.readSplit(in);
-  }
-
-  public static byte[] encode(Expression expression) {
-    WireWriter out = new WireWriter();
-    writeVersion(out);
-    ExpressionCodec.write(out, expression);
-    return out.toByteArray();
-  }
-
-  public static Expression decodeExpression(ByteBuffer bytes) {
-    WireReader in = new WireReader(bytes);
-    readVersion(in);
-    Expression expression = ExpressionCodec.read(in);
-    in.requireEnd();
-    return expression;
   }
 }

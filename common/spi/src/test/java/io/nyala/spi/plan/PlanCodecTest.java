@@ -30,6 +30,8 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.CharType;
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.TimestampValue;
+import io.nyala.spi.wire.WireReader;
+import io.nyala.spi.wire.WireWriter;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -235,8 +237,10 @@ final class PlanCodecTest {
     for (int i = 0; i < 1500; i++) {
       deep = new Expression.Special(Form.NOT, DataType.BOOLEAN, List.of(deep));
     }
-    byte[] bytes = PlanCodec.encode(deep);
-    assertThatThrownBy(() -> PlanCodec.decodeExpression(ByteBuffer.wrap(bytes)))
+    WireWriter out = new WireWriter();
+    ExpressionCodec.write(out, deep);
+    assertThatThrownBy(
+            () -> ExpressionCodec.read(new WireReader(ByteBuffer.wrap(out.toByteArray()))))
         .hasMessageContaining("nested");
   }
 

@@ -170,13 +170,6 @@ public final class SaslFrameServer implements AutoCloseable {
     return new SaslFrameServer(options, acceptors, tls, handler, name);
   }
 
-  /** Binds the port and starts the server with one SASL mechanism and without TLS. */
-  public static SaslFrameServer start(
-      SaslFrameServerOptions options, SaslAcceptor acceptor, MessageHandler handler, String name)
-      throws IOException {
-    return start(options, List.of(acceptor), Optional.empty(), handler, name);
-  }
-
   /**
    * Returns the listening address. If port 0 was requested, the result has the port that the system
    * chose.

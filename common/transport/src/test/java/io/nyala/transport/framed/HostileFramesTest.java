@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -73,7 +74,10 @@ final class HostileFramesTest {
     try (SaslFrameServer server =
         SaslFrameServer.start(
             SaslFrameServerOptions.defaults("127.0.0.1", 0),
-            new GssapiAcceptor(() -> service, SERVICE, EnumSet.allOf(QualityOfProtection.class)),
+            List.of(
+                new GssapiAcceptor(
+                    () -> service, SERVICE, EnumSet.allOf(QualityOfProtection.class))),
+            Optional.empty(),
             echo,
             "hostile")) {
       int port = server.address().getPort();

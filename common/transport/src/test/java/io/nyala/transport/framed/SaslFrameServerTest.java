@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -72,7 +73,9 @@ final class SaslFrameServerTest {
     Subject service = REALM.login("nyala/localhost");
     return SaslFrameServer.start(
         options,
-        new GssapiAcceptor(() -> service, SERVICE, EnumSet.allOf(QualityOfProtection.class)),
+        List.of(
+            new GssapiAcceptor(() -> service, SERVICE, EnumSet.allOf(QualityOfProtection.class))),
+        Optional.empty(),
         new Echo(),
         name);
   }

@@ -46,10 +46,6 @@ public final class IntPages {
     pages[index >>> PAGE_SHIFT][index & OFFSET_MASK] = value;
   }
 
-  public void add(int index, int value) {
-    pages[index >>> PAGE_SHIFT][index & OFFSET_MASK] += value;
-  }
-
   /** Copies elements {@code from} to {@code from + count - 1}. */
   public void copyTo(int from, int[] target, int count) {
     int done = 0;

@@ -52,15 +52,6 @@ public record QuerySchedule(
     narrowFragmentIds = Set.copyOf(narrowFragmentIds);
   }
 
-  /** Assigns the tasks of a plan whose sizes are not hidden. */
-  public static QuerySchedule of(
-      DistributedPlan plan,
-      Map<Integer, List<Split>> splits,
-      List<ExecutorNode> executors,
-      int attempt) {
-    return of(plan, splits, executors, attempt, true, Set.of());
-  }
-
   /**
    * Assigns the tasks of a plan to executors.
    *

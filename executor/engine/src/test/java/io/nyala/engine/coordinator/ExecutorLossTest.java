@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -466,7 +467,8 @@ final class ExecutorLossTest {
     int epoch = 7; // of no other attempt
     DistributedPlan plan = scanOnly(cluster);
     QuerySchedule schedule =
-        QuerySchedule.of(plan, DistributedQueryTest.splits(cluster), cluster.nodes(), 0);
+        QuerySchedule.of(
+            plan, DistributedQueryTest.splits(cluster), cluster.nodes(), 0, true, Set.of());
     QueryRequest request =
         new QueryRequest(
             plan.constants(),

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -182,7 +183,7 @@ final class ScaleMeasurements {
       DistributedPlan plan = scanOf(cluster, "db.a");
       Map<Integer, List<Split>> splits = Map.of(1, largeSplits(splitCount, cluster.nodes()));
       long cpuBefore = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-      var unused = QuerySchedule.of(plan, splits, cluster.nodes(), 0);
+      var unused = QuerySchedule.of(plan, splits, cluster.nodes(), 0, true, Set.of());
       long cpuNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - cpuBefore;
       AtomicLong largest = new AtomicLong();
       AtomicLong total = new AtomicLong();

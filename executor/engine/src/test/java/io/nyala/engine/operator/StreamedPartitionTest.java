@@ -132,7 +132,8 @@ final class StreamedPartitionTest {
             order < 0 ? List.of() : List.of(new SortKey(order, true, false)),
             List.copyOf(calls.values()));
     OperatorAssert operator =
-        OperatorAssert.assertOperator(context -> new WindowOperator(context, window), TYPES, rows);
+        OperatorAssert.assertOperator(
+            context -> new WindowOperator(context, window, 1), TYPES, rows);
     assertThat(byNumber(RowLists.of(types, operator.run(4096, Encodings.FLAT))))
         .as("%s in memory", sql)
         .isEqualTo(expected);

@@ -85,7 +85,7 @@ final class WindowOperatorTest {
             rank("row_number"),
             rank("rank"),
             rank("dense_rank"));
-    assertOperator(context -> new WindowOperator(context, window), TYPES, ROWS)
+    assertOperator(context -> new WindowOperator(context, window, 1), TYPES, ROWS)
         .returnsInOrder(
             with(DataType.INT, DataType.INT, DataType.INT),
             row("a", 1L, 1L, 1L, 1L),
@@ -106,7 +106,7 @@ final class WindowOperatorTest {
             List.of(new SortKey(1, true, false)),
             sum(WindowFrame.WHOLE_PARTITION),
             sum(upToPeers));
-    assertOperator(context -> new WindowOperator(context, window), TYPES, ROWS)
+    assertOperator(context -> new WindowOperator(context, window, 1), TYPES, ROWS)
         .returnsInOrder(
             with(DataType.BIGINT, DataType.BIGINT),
             row("a", 1L, 2L, 2L),
@@ -135,7 +135,7 @@ final class WindowOperatorTest {
             List.of(new SortKey(0, true, false)),
             List.of(count));
     assertOperator(
-            context -> new WindowOperator(context, window), types, List.of(row(-0.0), row(1.0)))
+            context -> new WindowOperator(context, window, 1), types, List.of(row(-0.0), row(1.0)))
         .returnsInOrder(List.of(DataType.DOUBLE, DataType.BIGINT), row(-0.0, 1L), row(1.0, 2L));
   }
 
@@ -167,7 +167,7 @@ final class WindowOperatorTest {
             sum(
                 new WindowFrame(
                     true, bound(BoundKind.UNBOUNDED_PRECEDING), bound(BoundKind.PRECEDING, 650))));
-    assertOperator(context -> new WindowOperator(context, window), TYPES, rows)
+    assertOperator(context -> new WindowOperator(context, window, 1), TYPES, rows)
         .returns(with(DataType.BIGINT, DataType.BIGINT), expected);
   }
 
@@ -190,7 +190,7 @@ final class WindowOperatorTest {
             list);
     PlanNode.Window window = window(List.of(0), List.of(), all);
     OperatorAssert operator =
-        assertOperator(context -> new WindowOperator(context, window), TYPES, rows);
+        assertOperator(context -> new WindowOperator(context, window, 1), TYPES, rows);
     Set<Vector> lists = Collections.newSetFromMap(new IdentityHashMap<>());
     operator
         .run(1000, Encodings.FLAT)
@@ -222,7 +222,7 @@ final class WindowOperatorTest {
               "");
       PlanNode.Window window = window(List.of(0), List.of(), call);
       OperatorAssert operator =
-          assertOperator(context -> new WindowOperator(context, window), TYPES, rows);
+          assertOperator(context -> new WindowOperator(context, window, 1), TYPES, rows);
       List<List<@Nullable Object>> found =
           RowLists.of(with(DataType.BIGINT), operator.run(700, Encodings.FLAT));
       assertThat(found).hasSameSizeAs(rows);
@@ -267,7 +267,7 @@ final class WindowOperatorTest {
             sum(upToPeers),
             sum(WindowFrame.WHOLE_PARTITION));
     OperatorAssert operator =
-        assertOperator(context -> new WindowOperator(context, window), TYPES, rows);
+        assertOperator(context -> new WindowOperator(context, window, 1), TYPES, rows);
     List<DataType> types = with(DataType.INT, DataType.INT, DataType.BIGINT, DataType.BIGINT);
     List<List<@Nullable Object>> inMemory = RowLists.of(types, operator.run(1000, Encodings.FLAT));
     assertThat(RowLists.of(types, operator.runWithin(5 << 19, 1000))).isEqualTo(inMemory);

@@ -137,7 +137,8 @@ final class QueryScheduleTest {
               Contexts.constants("q" + query),
               List.of(scan(0, BY_KEY), hashStage(1, OutputRouting.GATHER, 0)));
       QuerySchedule schedule =
-          QuerySchedule.of(plan, Map.of(0, splits(100, 1000, 200)), executors(200), 0);
+          QuerySchedule.of(
+              plan, Map.of(0, splits(100, 1000, 200)), executors(200), 0, true, Set.of());
       scanning.addAll(executorsOf(schedule, 0));
       joining.addAll(executorsOf(schedule, 1));
       limited.addAll(ExecutorChoice.atMost(4, executors(200), "q" + query));
@@ -159,7 +160,12 @@ final class QueryScheduleTest {
             hashStage(4, OutputRouting.GATHER, 1));
     QuerySchedule schedule =
         QuerySchedule.of(
-            plan, Map.of(0, splits(1, 1000, 0), 2, splits(4, 63 * MIB, 0)), executors(200), 0);
+            plan,
+            Map.of(0, splits(1, 1000, 0), 2, splits(4, 63 * MIB, 0)),
+            executors(200),
+            0,
+            true,
+            Set.of());
     assertThat(executorsOf(schedule, 3))
         .hasSize(32)
         .isEqualTo(executorsOf(schedule, 1))
@@ -173,7 +179,8 @@ final class QueryScheduleTest {
             scan(0, OutputRouting.shared(1)).withWidth(new StageWidth(0, false, 0)),
             hashStage(1, OutputRouting.GATHER, 0));
     QuerySchedule schedule =
-        QuerySchedule.of(plan, Map.of(0, splits(30, 64 * MIB, 200)), executors(200), 0);
+        QuerySchedule.of(
+            plan, Map.of(0, splits(30, 64 * MIB, 200)), executors(200), 0, true, Set.of());
     assertThat(executorsOf(schedule, 1)).hasSizeGreaterThan(20).isEqualTo(executorsOf(schedule, 0));
   }
 

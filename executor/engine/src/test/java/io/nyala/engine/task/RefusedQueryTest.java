@@ -28,6 +28,7 @@ import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.type.DataType;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,8 @@ final class RefusedQueryTest {
   private static List<TaskSpec> tasks(TestCluster cluster, PlanNode root) {
     DistributedPlan plan =
         TestPlans.of(new PlanFragment(0, root, Distribution.SOURCE, OutputRouting.GATHER));
-    return QuerySchedule.of(plan, Map.of(1, cluster.tables().splits("db.t")), cluster.nodes(), 0)
+    return QuerySchedule.of(
+            plan, Map.of(1, cluster.tables().splits("db.t")), cluster.nodes(), 0, true, Set.of())
         .tasks()
         .stream()
         .map(ScheduledTask::spec)

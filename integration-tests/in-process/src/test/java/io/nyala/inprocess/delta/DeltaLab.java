@@ -108,7 +108,7 @@ final class DeltaLab implements AutoCloseable {
   List<String> lines(String query) {
     CompiledStatement statement = admin.compile(query);
     List<ResultSchema.ResultColumn> columns = statement.schema().orElseThrow().columns();
-    NestedValueFormatter formatter = new NestedValueFormatter(ZoneOffset.UTC);
+    NestedValueFormatter formatter = new NestedValueFormatter(ZoneOffset.UTC, false);
     List<String> lines = new ArrayList<>();
     statement.run(
         batch -> {

@@ -373,6 +373,7 @@ final class FlightSqlTest {
             server.operations,
             ResultMemory.of(MemoryPool.root("unused", 1L << 30)),
             () -> 1,
+            pool -> 0,
             Duration.ofMillis(1));
     await(
         () -> {

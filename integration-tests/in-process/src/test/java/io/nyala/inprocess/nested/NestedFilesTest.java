@@ -102,7 +102,7 @@ final class NestedFilesTest {
     }
     BytesBuilder text = new BytesBuilder();
     VectorView view = VectorView.of(Literals.toVector(new Literal(type, value)));
-    new NestedValueFormatter(ZoneOffset.UTC).append(type, view, 0, text);
+    new NestedValueFormatter(ZoneOffset.UTC, false).append(type, view, 0, text);
     return new String(text.array(), 0, text.size(), StandardCharsets.UTF_8);
   }
 }

@@ -238,7 +238,8 @@ final class LoadDataLocalTest {
                 List.of(new NegotiateScheme(List.of(SpnegoAcceptor.forSaslPrincipal(service)))),
                 Optional.empty(),
                 TestEndpoint.identities(),
-                endpoint.calls);
+                endpoint.calls,
+                Optional.empty());
         Connection connection = connect(http.port(), "admin", ";transport=http")) {
       loadContent(connection, "streamed", lines(300_000), (sent, total) -> progress.add(sent));
     }

@@ -80,16 +80,12 @@ public final class PhysicalPlanner {
   }
 
   /**
-   * Plans an INSERT. The query's columns must be the table's non-partition columns in order,
-   * followed by the dynamic partition columns. Each query column must already have the type of its
-   * target column.
+   * Like {@link #plan}, for a caller that may want to improve the plan.
+   *
+   * @param write present for an INSERT. The query's columns must be the table's non-partition
+   *     columns in order, followed by the dynamic partition columns. Each query column must already
+   *     have the type of its target column
    */
-  public static PlannedQuery planWrite(
-      RelNode query, WriteRequest write, OptimizerContext context) {
-    return draft(query, List.of(), Optional.of(write), context).planned();
-  }
-
-  /** Like {@link #plan} or {@link #planWrite}, for a caller that may want to improve the plan. */
   public static PlanDraft draft(
       RelNode query, List<String> labels, Optional<WriteRequest> write, OptimizerContext context) {
     PhysicalPlanner planner = new PhysicalPlanner(query, context);

@@ -13,9 +13,6 @@ import java.util.List;
  */
 public record WriteRequest(
     WriteSpec spec, long bytesPerWriter, boolean isOrdered, List<String> sortColumns) {
-  public WriteRequest(WriteSpec spec, long bytesPerWriter, boolean isOrdered) {
-    this(spec, bytesPerWriter, isOrdered, List.of());
-  }
 
   /** Returns whether one writer must receive all rows in the order of ORDER BY. */
   boolean keepsOrder() {

@@ -108,10 +108,12 @@ class PhysicalPlannerTest {
             catalog,
             fixture.context(TestAccessControl.ADMIN).constants(),
             OptimizerSettings.defaultsForExecutors(2));
-    return PhysicalPlanner.planWrite(
-        fixture.analyze(TestAccessControl.ADMIN, text).root(),
-        new WriteRequest(write, 500, isOrdered),
-        context);
+    return PhysicalPlanner.draft(
+            fixture.analyze(TestAccessControl.ADMIN, text).root(),
+            List.of(),
+            Optional.of(new WriteRequest(write, 500, isOrdered, List.of())),
+            context)
+        .planned();
   }
 
   @Test

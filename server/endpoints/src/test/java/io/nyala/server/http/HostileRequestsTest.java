@@ -142,7 +142,8 @@ final class HostileRequestsTest {
             List.of(new NegotiateScheme(List.of(new SpnegoAcceptor(service)))),
             Optional.of(endpoint.tokens),
             TestEndpoint.identities(),
-            endpoint.calls)) {
+            endpoint.calls,
+            Optional.empty())) {
       attack(
           server.port(),
           client -> {

@@ -141,7 +141,10 @@ final class BusyClientsTest {
                 maxConnections,
                 1,
                 1),
-            new GssapiAcceptor(() -> service, SERVICE, EnumSet.allOf(QualityOfProtection.class)),
+            List.of(
+                new GssapiAcceptor(
+                    () -> service, SERVICE, EnumSet.allOf(QualityOfProtection.class))),
+            Optional.empty(),
             endpoint.calls,
             "busy"));
   }
@@ -345,7 +348,8 @@ final class BusyClientsTest {
                 List.of(new NegotiateScheme(List.of(new SpnegoAcceptor(service)))),
                 Optional.empty(),
                 TestEndpoint.identities(),
-                endpoint.calls));
+                endpoint.calls,
+                Optional.empty()));
     ByteArrayOutputStream call = new ByteArrayOutputStream();
     new TCLIService.Client(new TBinaryProtocol(new TIOStreamTransport(call)))
         .send_OpenSession(new TOpenSessionReq(TProtocolVersion.HIVE_CLI_SERVICE_PROTOCOL_V10));

@@ -160,10 +160,12 @@ public final class TestEndpoint implements AutoCloseable {
     server =
         SaslFrameServer.start(
             SaslFrameServerOptions.defaults("127.0.0.1", 0),
-            new GssapiAcceptor(
-                () -> service,
-                ServicePrincipal.parse(SERVICE),
-                EnumSet.allOf(QualityOfProtection.class)),
+            List.of(
+                new GssapiAcceptor(
+                    () -> service,
+                    ServicePrincipal.parse(SERVICE),
+                    EnumSet.allOf(QualityOfProtection.class))),
+            Optional.empty(),
             calls,
             "thrift");
   }

@@ -46,23 +46,13 @@ public final class SlowClientMonitor implements Runnable {
   private record OpenResult(Operation operation, ResultSpool spool, ResultBacklog backlog) {}
 
   /**
-   * @param waitingQueries returns how many queries wait for a slot
-   * @param stallTimeout see {@link #STALL_TIMEOUT}
-   */
-  public SlowClientMonitor(
-      OperationService operations,
-      ResultMemory resultMemory,
-      IntSupplier waitingQueries,
-      Duration stallTimeout) {
-    this(operations, resultMemory, waitingQueries, pool -> 0, stallTimeout);
-  }
-
-  /**
    * Creates a task that also frees query slots of a resource pool when other queries wait in that
    * pool's queue.
    *
+   * @param waitingQueries returns how many queries wait for a slot
    * @param waitingQueriesOfPool returns how many queries wait in a pool's queue, on all
    *     coordinators
+   * @param stallTimeout see {@link #STALL_TIMEOUT}
    */
   public SlowClientMonitor(
       OperationService operations,

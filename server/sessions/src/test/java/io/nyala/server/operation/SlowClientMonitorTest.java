@@ -97,13 +97,14 @@ final class SlowClientMonitorTest {
   void aStalledQueryEndsOnlyWhenAnotherOneWaits() {
     ResultMemory room = ResultMemory.of(memory);
     try (OperationService operations = service(room, 20_000)) {
-      SlowClientMonitor slowClients = new SlowClientMonitor(operations, room, () -> 0, AT_ONCE);
+      SlowClientMonitor slowClients =
+          new SlowClientMonitor(operations, room, () -> 0, pool -> 0, AT_ONCE);
       Operation stalled = operations.execute(session, "1000", false, Duration.ZERO);
       await(() -> stalled.resultSpool().orElseThrow().backlog().stalledNanos() > 0);
       slowClients.run();
       assertThat(stalled.state().isTerminal()).isFalse();
       Operation waiting = operations.execute(session, "1", true, Duration.ZERO);
-      new SlowClientMonitor(operations, room, () -> 0, Duration.ZERO).run();
+      new SlowClientMonitor(operations, room, () -> 0, pool -> 0, Duration.ZERO).run();
       assertThat(stalled.state().isTerminal()).as("without a timeout").isFalse();
       slowClients.run();
       await(() -> waiting.state() == OperationState.FINISHED);
@@ -119,7 +120,7 @@ final class SlowClientMonitorTest {
       ResultMemory room = new ResultMemory(memory, disk, 1 << 30, Duration.ofMillis(300));
       try (OperationService operations = service(room, 20_000)) {
         SlowClientMonitor slowClients =
-            new SlowClientMonitor(operations, room, () -> 1, Duration.ofMinutes(1));
+            new SlowClientMonitor(operations, room, () -> 1, pool -> 0, Duration.ofMinutes(1));
         Operation slow = operations.execute(session, "50", false, Duration.ZERO);
         await(
             () -> {
@@ -139,7 +140,8 @@ final class SlowClientMonitorTest {
     try (SpillSpace disk = SpillSpace.open(List.of(directory), plenty, 1)) {
       ResultMemory room = new ResultMemory(memory, disk, plenty, Duration.ZERO);
       try (OperationService operations = service(room, 20_000)) {
-        SlowClientMonitor slowClients = new SlowClientMonitor(operations, room, () -> 0, AT_ONCE);
+        SlowClientMonitor slowClients =
+            new SlowClientMonitor(operations, room, () -> 0, pool -> 0, AT_ONCE);
         Operation endless =
             operations.execute(session, Integer.toString(Integer.MAX_VALUE), false, Duration.ZERO);
         await(() -> endless.resultSpool().orElseThrow().backlog().stalledNanos() > 0);
@@ -162,7 +164,7 @@ final class SlowClientMonitorTest {
         Operation unfetched = operations.execute(session, "200", false, Duration.ZERO);
         await(() -> unfetched.state() == OperationState.FINISHED);
         assertThat(memory.isNearLimit()).isTrue();
-        new SlowClientMonitor(operations, room, () -> 0, AT_ONCE).run();
+        new SlowClientMonitor(operations, room, () -> 0, pool -> 0, AT_ONCE).run();
         assertThat(memory.isNearLimit()).isFalse();
         assertThat(sum(unfetched)).isEqualTo(sumOfBatches(200));
       }
@@ -176,7 +178,7 @@ final class SlowClientMonitorTest {
       Operation small = operations.execute(session, "1", false, Duration.ZERO);
       Operation large = operations.execute(session, "20", false, Duration.ZERO);
       memory.createChild("others").reserve(650_000);
-      new SlowClientMonitor(operations, room, () -> 0, AT_ONCE).run();
+      new SlowClientMonitor(operations, room, () -> 0, pool -> 0, AT_ONCE).run();
       assertThatThrownBy(() -> sum(large)).hasMessageContaining("needed its memory");
       assertThat(sum(small)).isEqualTo(sumOfBatches(1));
     }

@@ -93,11 +93,6 @@ final class NumberProfile {
     return fitsDouble;
   }
 
-  /** Returns the largest number of digits that any value has before the decimal mark. */
-  int integerDigits() {
-    return maxIntegerDigits;
-  }
-
   /** Returns the first value with the most digits before the decimal mark. */
   @Nullable ExampleValue longestValue() {
     return longestValue;

@@ -61,11 +61,6 @@ public final class WindowOperator implements Operator {
   private @Nullable ComputedRows computedRows;
   private boolean closed;
 
-  /** Creates the operator of a pipeline with one driver. */
-  public WindowOperator(OperatorContext operatorContext, Window window) {
-    this(operatorContext, window, 1);
-  }
-
   /**
    * @param driverCount how many instances of this operator share the query's memory
    */

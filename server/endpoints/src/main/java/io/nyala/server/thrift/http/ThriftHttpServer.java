@@ -52,29 +52,14 @@ public final class ThriftHttpServer implements AutoCloseable {
   }
 
   /**
-   * Binds the port and starts the server.
+   * Binds the port and starts a server that may also accept posted rows.
    *
    * @param configuration holds the {@link ThriftHttpKeys}
    * @param schemes accepted authentication schemes, in the order in which they are offered
    * @param tokens empty if delegation tokens are not accepted
+   * @param ingest writes the rows that clients post; empty if row ingestion is disabled
    * @throws NyalaException INVALID_CONFIGURATION if other hosts could connect without TLS
    * @throws IOException if the port cannot be bound
-   */
-  public static ThriftHttpServer start(
-      SiteConfiguration configuration,
-      Limits limits,
-      List<HttpScheme> schemes,
-      Optional<DelegationTokens> tokens,
-      IdentityResolver identities,
-      ThriftEndpoint endpoint)
-      throws IOException {
-    return start(configuration, limits, schemes, tokens, identities, endpoint, Optional.empty());
-  }
-
-  /**
-   * Binds the port and starts a server that may also accept posted rows.
-   *
-   * @param ingest writes the rows that clients post; empty if row ingestion is disabled
    */
   public static ThriftHttpServer start(
       SiteConfiguration configuration,

@@ -69,7 +69,8 @@ final class BrokenConnectionTest {
                 List.of(new NegotiateScheme(List.of(SpnegoAcceptor.forSaslPrincipal(sasl)))),
                 Optional.empty(),
                 TestEndpoint.identities(),
-                endpoint.calls);
+                endpoint.calls,
+                Optional.empty());
         LoopbackProxy proxy = new LoopbackProxy(server.port(), lost::watcher)) {
       HiveDriverProcess client = new HiveDriverProcess(directory);
       String output =

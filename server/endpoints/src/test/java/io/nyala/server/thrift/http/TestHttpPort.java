@@ -23,6 +23,7 @@ public final class TestHttpPort {
         List.of(new NegotiateScheme(List.of(SpnegoAcceptor.forSaslPrincipal(login)))),
         Optional.empty(),
         TestEndpoint.identities(),
-        endpoint.calls);
+        endpoint.calls,
+        Optional.empty());
   }
 }

@@ -105,7 +105,8 @@ final class ThriftHttpServerTest {
         List.of(scheme),
         Optional.of(endpoint.tokens),
         TestEndpoint.identities(),
-        endpoint.calls);
+        endpoint.calls,
+        Optional.empty());
   }
 
   /** Refuses each login, and returns the credentials as the hint for the client. */
