@@ -261,7 +261,7 @@ final class AggregateFunctions {
     if (type.kind() == TypeKind.UNSUPPORTED) {
       throw Arguments.wrongTypesError(name, argumentTypes, name + "(comparable type)");
     }
-    if (containsMap(type)) {
+    if (type.contains(TypeKind.MAP)) {
       throw new NyalaException(
           ErrorCode.SEMANTIC_ERROR,
           "Cannot support comparison of map<> type or complex type containing map<>."
@@ -270,11 +270,6 @@ final class AggregateFunctions {
               + " must not contain a map.");
     }
     return new Signature(argumentTypes, type, argumentTypes);
-  }
-
-  private static boolean containsMap(DataType type) {
-    return type.kind() == TypeKind.MAP
-        || type.children().stream().anyMatch(AggregateFunctions::containsMap);
   }
 
   private static Signature varianceSignature(String name, List<DataType> argumentTypes) {

@@ -57,7 +57,7 @@ final class UnionFunctions {
     Arguments.checkArgumentCount(name, argumentTypes, 1, 2);
     DataType type = argumentTypes.get(0);
     if (argumentTypes.size() == 1) {
-      if (!containsUnion(type)) {
+      if (!type.contains(TypeKind.UNION)) {
         throw NestedFunctions.typeMismatchError("No unions found in " + type.hiveName());
       }
       return Signature.scalar(argumentTypes, unionsAsStructs(type));
@@ -86,14 +86,9 @@ final class UnionFunctions {
     return (int) tag;
   }
 
-  private static boolean containsUnion(DataType type) {
-    return type.kind() == TypeKind.UNION
-        || type.children().stream().anyMatch(UnionFunctions::containsUnion);
-  }
-
   /** Returns the type with each union replaced by a struct of its members. */
   private static DataType unionsAsStructs(DataType type) {
-    if (!containsUnion(type)) {
+    if (!type.contains(TypeKind.UNION)) {
       return type;
     }
     if (type instanceof UnionType union) {

@@ -2,6 +2,7 @@ package io.nyala.spi.plan;
 
 import io.nyala.spi.session.QueryConstants;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The complete physical plan of a query, divided into fragments for the executors. In the list, a
@@ -18,5 +19,10 @@ public record DistributedPlan(QueryConstants constants, List<PlanFragment> fragm
 
   public PlanFragment root() {
     return fragments.get(fragments.size() - 1);
+  }
+
+  /** Returns the operators of all fragments. */
+  public Stream<PlanNode> nodes() {
+    return fragments.stream().flatMap(fragment -> fragment.root().subtree());
   }
 }

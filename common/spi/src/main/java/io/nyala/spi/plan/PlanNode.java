@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /**
  * A physical operator of a fragment. The id of a node is unique within the distributed plan and
@@ -30,6 +31,15 @@ public sealed interface PlanNode {
    * must have the same column types.
    */
   PlanNode withInputs(List<PlanNode> newInputs);
+
+  /** Returns this operator and all operators below it in its fragment, in pre-order. */
+  default Stream<PlanNode> subtree() {
+    List<PlanNode> nodes = new ArrayList<>(List.of(this));
+    for (int i = 0; i < nodes.size(); i++) {
+      nodes.addAll(i + 1, nodes.get(i).inputs());
+    }
+    return nodes.stream();
+  }
 
   /** Returns whether this operator writes a table, or runs jobs that rewrite its files. */
   default boolean writes() {

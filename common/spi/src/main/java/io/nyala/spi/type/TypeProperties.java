@@ -53,4 +53,9 @@ public sealed interface TypeProperties permits DataType {
   default List<DataType> children() {
     return List.of();
   }
+
+  /** Returns whether this type, or a type nested in it at any depth, is of the given kind. */
+  default boolean contains(TypeKind wanted) {
+    return kind() == wanted || children().stream().anyMatch(child -> child.contains(wanted));
+  }
 }

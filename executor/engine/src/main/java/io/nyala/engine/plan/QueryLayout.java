@@ -58,7 +58,9 @@ public record QueryLayout(
     Map<Integer, List<Integer>> executorsByFragment = new HashMap<>();
     executorsByTask.forEach(
         (id, tasks) -> executorsByFragment.put(id, List.copyOf(tasks.values())));
-    boolean hasJoin = fragments.values().stream().anyMatch(each -> containsJoin(each.root()));
+    boolean hasJoin =
+        fragments.values().stream()
+            .anyMatch(each -> each.root().subtree().anyMatch(PlanNode.Join.class::isInstance));
     Map<RpcAddress, QueryLayout> layouts = new HashMap<>();
     for (int i = 0; i < executors.size(); i++) {
       Map<Integer, PlanFragment> others = new TreeMap<>(hasJoin ? fragments : Map.of());
@@ -70,11 +72,6 @@ public record QueryLayout(
           new QueryLayout(executors, i, executorsByFragment, List.copyOf(others.values())));
     }
     return layouts;
-  }
-
-  private static boolean containsJoin(PlanNode node) {
-    return node instanceof PlanNode.Join
-        || node.inputs().stream().anyMatch(QueryLayout::containsJoin);
   }
 
   /** Returns the executor index of each task of a fragment. */

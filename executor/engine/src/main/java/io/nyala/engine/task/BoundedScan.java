@@ -1,11 +1,11 @@
 package io.nyala.engine.task;
 
 import io.nyala.engine.operator.OperatorContext;
-import io.nyala.engine.operator.filter.CompiledExpressions;
 import io.nyala.engine.operator.scan.ScanOrder;
 import io.nyala.engine.operator.sort.TopNBound;
 import io.nyala.engine.operator.sort.TopNBoundOperator;
 import io.nyala.semantics.builtin.BuiltInFunctions;
+import io.nyala.semantics.pruning.PartitionPruner;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.expression.Expression.ColumnReference;
 import io.nyala.spi.plan.JoinKind;
@@ -70,7 +70,7 @@ record BoundedScan(
     if (!(node instanceof TableScan scan)
         || scan.writes()
         || topN.count() == 0
-        || !expressions.stream().allMatch(CompiledExpressions::isDeterministic)) {
+        || !expressions.stream().allMatch(PartitionPruner::isDeterministic)) {
       return Optional.empty();
     }
     boolean hasPolicy = hidesSizes || !scan.decision().filterDigest().isEmpty();
@@ -136,8 +136,14 @@ record BoundedScan(
     List<Stage> stages = new ArrayList<>(List.of(new Stage(List.of(), keys)));
     for (int i = 0; i < path.size(); ) {
       BitSet needed = new BitSet();
-      stages.get(0).filters().forEach(filter -> addColumns(filter, needed));
-      stages.get(0).projections().forEach(projection -> addColumns(projection, needed));
+      stages
+          .get(0)
+          .filters()
+          .forEach(filter -> PartitionPruner.columnsOf(filter).forEach(needed::set));
+      stages
+          .get(0)
+          .projections()
+          .forEach(projection -> PartitionPruner.columnsOf(projection).forEach(needed::set));
       PlanNode top = path.get(i);
       List<Expression> projections =
           top instanceof Project
@@ -157,13 +163,6 @@ record BoundedScan(
       stages.add(0, new Stage(filters, projections));
     }
     return stages;
-  }
-
-  private static void addColumns(Expression expression, BitSet columns) {
-    if (expression instanceof ColumnReference reference) {
-      columns.set(reference.index());
-    }
-    expression.children().forEach(child -> addColumns(child, columns));
   }
 
   /** Returns null unless the first sort key is a column of the scan. */

@@ -6,28 +6,25 @@ import io.nyala.engine.exchange.OutputBuffer;
 import io.nyala.engine.exchange.SharedOutputBuffer;
 import io.nyala.engine.exchange.TaskOutput;
 import io.nyala.engine.memory.MemoryPool;
-import io.nyala.engine.operator.filter.CompiledExpressions;
 import io.nyala.engine.operator.scan.SplitQueue;
 import io.nyala.engine.operator.write.ScaledWrite;
 import io.nyala.engine.plan.TaskSpec;
 import io.nyala.engine.runtimefilter.RuntimeFilterPlan;
 import io.nyala.engine.skew.JoinSkewHandler;
 import io.nyala.engine.spill.SpillArea;
+import io.nyala.semantics.pruning.PartitionPruner;
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.plan.OutputRouting;
 import io.nyala.spi.plan.PlanNode;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.session.QueryConstants;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -190,31 +187,24 @@ final class TaskScope {
   private boolean mayShareSplits() {
     PlanNode root = spec.fragment().root();
     return spec.fragment().outputRouting().kind() != OutputRouting.Kind.SCALED
-        && !contains(root, node -> node instanceof PlanNode.TableWrite || !isDeterministic(node))
+        && !root.subtree()
+            .anyMatch(node -> node instanceof PlanNode.TableWrite || !isDeterministic(node))
         && (spec.fragment().outputRouting().kind() == OutputRouting.Kind.HASH
-            || contains(
-                root,
-                node ->
-                    node instanceof PlanNode.Aggregate
-                        || node instanceof PlanNode.Join
-                        || node instanceof PlanNode.Sort
-                        || node instanceof PlanNode.TopN
-                        || node instanceof PlanNode.Window));
+            || root.subtree()
+                .anyMatch(
+                    node ->
+                        node instanceof PlanNode.Aggregate
+                            || node instanceof PlanNode.Join
+                            || node instanceof PlanNode.Sort
+                            || node instanceof PlanNode.TopN
+                            || node instanceof PlanNode.Window));
   }
 
   private static boolean isDeterministic(PlanNode node) {
     return node instanceof PlanNode.Project project
-        ? project.expressions().stream().allMatch(CompiledExpressions::isDeterministic)
+        ? project.expressions().stream().allMatch(PartitionPruner::isDeterministic)
         : !(node instanceof PlanNode.Filter filter)
-            || CompiledExpressions.isDeterministic(filter.predicate());
-  }
-
-  private static boolean contains(PlanNode root, Predicate<PlanNode> condition) {
-    Deque<PlanNode> nodes = new ArrayDeque<>(List.of(root));
-    while (!nodes.isEmpty() && !condition.test(nodes.element())) {
-      nodes.addAll(nodes.remove().inputs());
-    }
-    return !nodes.isEmpty();
+            || PartitionPruner.isDeterministic(filter.predicate());
   }
 
   /**

@@ -6,7 +6,6 @@ import io.nyala.planner.logical.SecureScan;
 import io.nyala.planner.logical.UserSqlFunction;
 import io.nyala.semantics.cast.CastRules;
 import io.nyala.spi.catalog.StorageFormat;
-import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import java.util.Locale;
 import java.util.Optional;
@@ -85,12 +84,8 @@ public final class RepeatableRows {
   private static boolean isReadInTimeZone(SecureScan scan) {
     return (scan.table().isPartitioned() || scan.table().storage().kind() != StorageFormat.Kind.ORC)
         && scan.getRowType().getFieldList().stream()
-            .anyMatch(field -> containsTimestampLocalTz(RelTypes.toDataType(field.getType())));
-  }
-
-  private static boolean containsTimestampLocalTz(DataType type) {
-    return type.kind() == TypeKind.TIMESTAMPLOCALTZ
-        || type.children().stream().anyMatch(RepeatableRows::containsTimestampLocalTz);
+            .anyMatch(
+                field -> RelTypes.toDataType(field.getType()).contains(TypeKind.TIMESTAMPLOCALTZ));
   }
 
   private final class CallChecker extends RexShuttle {

@@ -2,12 +2,11 @@ package io.nyala.planner.template;
 
 import io.nyala.planner.plan.PlannedQuery;
 import io.nyala.planner.plan.PlannedScan;
+import io.nyala.semantics.interpret.ConstantFolder;
 import io.nyala.spi.catalog.PartitionId;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.expression.Expression.Call;
-import io.nyala.spi.expression.Expression.Cast;
 import io.nyala.spi.expression.Expression.Literal;
-import io.nyala.spi.expression.Expression.Special;
 import io.nyala.spi.plan.DistributedPlan;
 import io.nyala.spi.plan.PlanFragment;
 import io.nyala.spi.plan.PlanNode;
@@ -108,20 +107,7 @@ public final class PlanTemplate {
       changed |= filled != child;
       children.add(filled);
     }
-    return changed ? withChildren(expression, children) : expression;
-  }
-
-  private static Expression withChildren(Expression expression, List<Expression> children) {
-    if (expression instanceof Call call) {
-      return new Call(call.name(), call.type(), children, call.origin());
-    }
-    if (expression instanceof Special special) {
-      return new Special(special.form(), special.type(), children);
-    }
-    if (expression instanceof Cast cast) {
-      return new Cast(children.get(0), cast.type());
-    }
-    return expression;
+    return changed ? ConstantFolder.withChildren(expression, children) : expression;
   }
 
   /** Applies a change to the expressions of all nodes that can contain placeholders. */
@@ -292,8 +278,8 @@ public final class PlanTemplate {
                 ? placeholderFor(a, b)
                 : mergeExpressions(child, counterpart));
       }
-      Expression merged = withChildren(first, children);
-      plansMatch &= merged.equals(withChildren(other, merged.children()));
+      Expression merged = ConstantFolder.withChildren(first, children);
+      plansMatch &= merged.equals(ConstantFolder.withChildren(other, merged.children()));
       return merged;
     }
 

@@ -3,12 +3,12 @@ package io.nyala.server.profile;
 import static io.nyala.server.profile.AdviceNumberFormat.count;
 
 import io.nyala.planner.plan.PlannedScan;
+import io.nyala.semantics.pruning.PartitionPruner;
 import io.nyala.server.profile.ProfileDocument.Advice;
 import io.nyala.server.profile.ProfileDocument.Node;
 import io.nyala.server.profile.ProfileDocument.Scan;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.expression.Expression;
-import io.nyala.spi.expression.Expression.ColumnReference;
 import io.nyala.spi.expression.Expression.Form;
 import io.nyala.spi.expression.Expression.Special;
 import io.nyala.spi.plan.PlanNode;
@@ -38,7 +38,7 @@ final class PruningAdvice {
         planned.table().partitionColumns().stream().map(Column::name).toList();
     for (Expression condition : selectiveConditionsAbove(plan, node)) {
       Set<String> readColumns = new LinkedHashSet<>();
-      collectColumns(condition, columns, readColumns);
+      PartitionPruner.columnsOf(condition).forEach(index -> readColumns.add(columns.get(index)));
       for (String column : readColumns) {
         if (partitionColumns.contains(column) && !planned.pruningColumns().contains(column)) {
           Optional<String> otherColumn =
@@ -71,13 +71,6 @@ final class PruningAdvice {
     }
     boolean isSelective = keptRows != null && scan.rows() != null && keptRows * 2 < scan.rows();
     return isSelective ? conditions : List.of();
-  }
-
-  private static void collectColumns(Expression expression, List<String> names, Set<String> found) {
-    if (expression instanceof ColumnReference reference) {
-      found.add(names.get(reference.index()));
-    }
-    expression.children().forEach(child -> collectColumns(child, names, found));
   }
 
   private static Advice createAdvice(Node node, Scan scan, String column, String otherColumn) {

@@ -89,7 +89,7 @@ final class ReadSummary {
     Set<Integer> hiddenNodeIds = new HashSet<>();
     for (PlanFragment fragment : planned.plan().fragments()) {
       if (planned.hiddenFragmentIds().contains(fragment.id())) {
-        collectSubtree(fragment.root(), hiddenNodeIds);
+        fragment.root().subtree().map(PlanNode::id).forEach(hiddenNodeIds::add);
       } else {
         collectPolicyNodes(fragment.root(), planned, hiddenNodeIds);
       }
@@ -100,14 +100,9 @@ final class ReadSummary {
   private static void collectPolicyNodes(
       PlanNode node, PlannedQuery planned, Set<Integer> nodeIds) {
     if (planned.protectedScans().containsKey(node.id())) {
-      collectSubtree(node, nodeIds);
+      node.subtree().map(PlanNode::id).forEach(nodeIds::add);
     } else {
       node.inputs().forEach(input -> collectPolicyNodes(input, planned, nodeIds));
     }
-  }
-
-  private static void collectSubtree(PlanNode node, Set<Integer> nodeIds) {
-    nodeIds.add(node.id());
-    node.inputs().forEach(input -> collectSubtree(input, nodeIds));
   }
 }

@@ -2,6 +2,7 @@ package io.nyala.server.system;
 
 import io.nyala.semantics.EvaluationContext;
 import io.nyala.semantics.interpret.ConstantFolder;
+import io.nyala.semantics.pruning.PartitionPruner;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.expression.Expression.ColumnReference;
@@ -10,7 +11,6 @@ import io.nyala.spi.source.ScanColumn;
 import io.nyala.storage.snapshot.ScanRequest;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -32,7 +32,7 @@ final class NameConditions implements Predicate<Map<String, String>> {
                 request.spec().pushedConditions().stream()
                     .map(
                         pushed ->
-                            replaceColumns(
+                            PartitionPruner.replaceColumns(
                                 pushed,
                                 column ->
                                     new ColumnReference(
@@ -61,24 +61,12 @@ final class NameConditions implements Predicate<Map<String, String>> {
   }
 
   private Expression withValues(Expression condition, Map<String, String> values) {
-    return replaceColumns(
+    return PartitionPruner.replaceColumns(
         condition,
         column -> {
           String value =
               column.index() < columns.size() ? values.get(columns.get(column.index())) : null;
           return value == null ? column : new Expression.Literal(column.type(), value);
         });
-  }
-
-  private static Expression replaceColumns(
-      Expression node, Function<ColumnReference, Expression> replacement) {
-    if (node instanceof ColumnReference column) {
-      return replacement.apply(column);
-    }
-    return node.children().isEmpty()
-        ? node
-        : ConstantFolder.withChildren(
-            node,
-            node.children().stream().map(child -> replaceColumns(child, replacement)).toList());
   }
 }

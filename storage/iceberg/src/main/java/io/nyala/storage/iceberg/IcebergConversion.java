@@ -12,7 +12,6 @@ import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.commit.FollowUps;
 import io.nyala.storage.commit.log.CommitRecord;
@@ -106,7 +105,7 @@ public record IcebergConversion(IcebergCatalog catalog, IcebergCaller caller, Ta
     }
     requireConvertibleFormat(table, table.storage());
     for (Column column : table.allColumns()) {
-      if (containsType(column.type(), TypeKind.CHAR)) {
+      if (column.type().contains(TypeKind.CHAR)) {
         throw notConvertibleError(
             table.name(),
             "Iceberg has no CHAR type and would treat the trailing spaces in column "
@@ -123,7 +122,7 @@ public record IcebergConversion(IcebergCatalog catalog, IcebergCaller caller, Ta
     }
     for (Column column : table.columns()) {
       if (format.kind() != StorageFormat.Kind.ORC
-          && containsType(column.type(), TypeKind.TIMESTAMPLOCALTZ)) {
+          && column.type().contains(TypeKind.TIMESTAMPLOCALTZ)) {
         throw notConvertibleError(
             table.name(),
             "Iceberg and Hive store the TIMESTAMP WITH LOCAL TIME ZONE values of column "
@@ -136,12 +135,7 @@ public record IcebergConversion(IcebergCatalog catalog, IcebergCaller caller, Ta
   private static boolean hasDateOrTimestampColumns(TableSnapshot table) {
     return Stream.of(TypeKind.DATE, TypeKind.TIMESTAMP, TypeKind.TIMESTAMPLOCALTZ)
         .anyMatch(
-            kind -> table.columns().stream().anyMatch(column -> containsType(column.type(), kind)));
-  }
-
-  private static boolean containsType(DataType type, TypeKind kind) {
-    return type.kind() == kind
-        || type.children().stream().anyMatch(part -> containsType(part, kind));
+            kind -> table.columns().stream().anyMatch(column -> column.type().contains(kind)));
   }
 
   /**

@@ -55,7 +55,9 @@ record NarrowColumnCheck(
     List<ScanColumn> narrow = new ArrayList<>();
     for (Column column : table.columns()) {
       DataType wide = widen(column.type());
-      if (!wide.equals(column.type()) || hasTimestamps(wide)) {
+      if (!wide.equals(column.type())
+          || wide.contains(TypeKind.TIMESTAMP)
+          || wide.contains(TypeKind.TIMESTAMPLOCALTZ)) {
         narrow.add(new ScanColumn(column.name(), wide, false, columns.size()));
       }
       columns.add(new Column(column.name(), wide, ""));
@@ -100,12 +102,6 @@ record NarrowColumnCheck(
       case PARQUET -> ParquetReaders.open(files, scan, split, BATCH_ROWS, memory);
       default -> AvroReader.open(files, scan, split, BATCH_ROWS);
     };
-  }
-
-  private static boolean hasTimestamps(DataType type) {
-    return type.kind() == TypeKind.TIMESTAMP
-        || type.kind() == TypeKind.TIMESTAMPLOCALTZ
-        || type.children().stream().anyMatch(NarrowColumnCheck::hasTimestamps);
   }
 
   private static DataType widen(DataType type) {

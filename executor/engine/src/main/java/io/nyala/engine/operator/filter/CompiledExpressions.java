@@ -3,8 +3,8 @@ package io.nyala.engine.operator.filter;
 import io.nyala.engine.expression.ColumnEvaluator;
 import io.nyala.engine.runtimefilter.RuntimeRowFilter;
 import io.nyala.semantics.EvaluationContext;
-import io.nyala.semantics.builtin.BuiltInFunctions;
 import io.nyala.semantics.compile.BatchProcessor;
+import io.nyala.semantics.pruning.PartitionPruner;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.spi.session.CancellationToken;
@@ -69,7 +69,7 @@ public final class CompiledExpressions implements ProcessorFactory {
     // Selective decoding builds a new batch from the passing rows (see below). Projecting that
     // batch may evaluate parts of the filter again, which is only safe if the filter is
     // deterministic.
-    boolean canDecodeSelectively = filter == null || isDeterministic(filter);
+    boolean canDecodeSelectively = filter == null || PartitionPruner.isDeterministic(filter);
     return new CompiledFilterProject(processor, canDecodeSelectively);
   }
 
@@ -104,13 +104,6 @@ public final class CompiledExpressions implements ProcessorFactory {
       Selection.selectAll(selected, count);
       return Selection.loadAllColumns(processor.project(selectedRows, selected, count));
     }
-  }
-
-  /** Returns false if the expression calls a function such as {@code rand}. */
-  public static boolean isDeterministic(Expression expression) {
-    return !(expression instanceof Expression.Call call
-            && !BuiltInFunctions.registry().get(call.name()).properties().deterministic())
-        && expression.children().stream().allMatch(CompiledExpressions::isDeterministic);
   }
 
   @Override

@@ -25,7 +25,6 @@ import io.nyala.spi.process.DaemonThreads;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.workload.PoolShare;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +91,7 @@ public final class PoolLimitedRunner implements QueryRunner, AutoCloseable {
                 () ->
                     workloadWithoutStatement(
                         plan.constants().user(), plan.constants().groups(), ""));
-    List<PlanNode> nodes = nodesOf(plan);
+    List<PlanNode> nodes = plan.nodes().toList();
     boolean isWrite = kindOf(plan) == StatementKind.WRITE;
     confirmPool(workload, plan);
     DistributedPlan planInPool =
@@ -119,7 +118,7 @@ public final class PoolLimitedRunner implements QueryRunner, AutoCloseable {
   /** Selects the final pool of a statement by its plan. Only the first call has an effect. */
   public static void confirmPool(StatementWorkload workload, DistributedPlan plan) {
     String writtenDatabase = "";
-    for (PlanNode node : nodesOf(plan)) {
+    for (PlanNode node : plan.nodes().toList()) {
       if (node instanceof PlanNode.TableWrite write) {
         writtenDatabase = write.writeSpec().table().database();
       }
@@ -129,20 +128,7 @@ public final class PoolLimitedRunner implements QueryRunner, AutoCloseable {
 
   /** Returns the kind of the statement to which a plan belongs. The kind can select the pool. */
   public static StatementKind kindOf(DistributedPlan plan) {
-    return nodesOf(plan).stream().anyMatch(PlanNode::writes)
-        ? StatementKind.WRITE
-        : StatementKind.QUERY;
-  }
-
-  private static List<PlanNode> nodesOf(DistributedPlan plan) {
-    List<PlanNode> nodes = new ArrayList<>();
-    plan.fragments().forEach(fragment -> collectNodes(fragment.root(), nodes));
-    return nodes;
-  }
-
-  private static void collectNodes(PlanNode node, List<PlanNode> nodes) {
-    nodes.add(node);
-    node.inputs().forEach(input -> collectNodes(input, nodes));
+    return plan.nodes().anyMatch(PlanNode::writes) ? StatementKind.WRITE : StatementKind.QUERY;
   }
 
   /** One run of a plan in a pool that has limits. */

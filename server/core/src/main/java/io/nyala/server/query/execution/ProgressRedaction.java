@@ -42,7 +42,7 @@ final class ProgressRedaction {
     for (PlanFragment fragment : plan.fragments()) {
       if (hiddenNodes.contains(fragment.root().id())) {
         hiddenFragmentIds.add(fragment.id());
-      } else if (containsAny(fragment.root(), hiddenNodes)
+      } else if (fragment.root().subtree().map(PlanNode::id).anyMatch(hiddenNodes::contains)
           || (!hiddenNodes.isEmpty() && fragment.distribution() == Distribution.HASH)) {
         singleTaskFragmentIds.add(fragment.id());
       }
@@ -64,11 +64,6 @@ final class ProgressRedaction {
   /** Creates a redaction that reports the whole query as one task. */
   static ProgressRedaction ofHiddenPlan() {
     return new ProgressRedaction(Set.of(), Set.of(), true);
-  }
-
-  private static boolean containsAny(PlanNode node, Set<Integer> ids) {
-    return ids.contains(node.id())
-        || node.inputs().stream().anyMatch(input -> containsAny(input, ids));
   }
 
   /**

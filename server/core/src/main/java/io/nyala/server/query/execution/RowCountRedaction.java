@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Finds the plan nodes whose row counts would reveal something about rows that a policy hides. The
@@ -101,14 +102,7 @@ final class RowCountRedaction {
   }
 
   static Set<Integer> allNodesOf(DistributedPlan plan) {
-    Set<Integer> ids = new HashSet<>();
-    plan.fragments().forEach(fragment -> addSubtree(fragment.root(), ids));
-    return ids;
-  }
-
-  private static void addSubtree(PlanNode node, Set<Integer> ids) {
-    ids.add(node.id());
-    node.inputs().forEach(input -> addSubtree(input, ids));
+    return plan.nodes().map(PlanNode::id).collect(Collectors.toSet());
   }
 
   private void findNodesThatMayStopEarly(PlanNode node, boolean mayStopEarly) {

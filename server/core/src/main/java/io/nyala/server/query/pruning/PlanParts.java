@@ -145,7 +145,8 @@ final class PlanParts {
       PlanFragment producer = fragment(source.sourceFragmentIds().get(0));
       return extract(new Subtree(producer.root(), producer.distribution()), top);
     }
-    if (distribution == Distribution.BUCKETS && !containsScan(root)) {
+    if (distribution == Distribution.BUCKETS
+        && root.subtree().noneMatch(PlanNode.TableScan.class::isInstance)) {
       distribution = Distribution.HASH;
     }
     Map<Integer, PlanNode> producerRoots = new TreeMap<>();
@@ -164,11 +165,6 @@ final class PlanParts {
     }
     fragments.add(new PlanFragment(plan.root().id(), copy, distribution, OutputRouting.GATHER));
     return new DistributedPlan(plan.constants(), fragments);
-  }
-
-  private static boolean containsScan(PlanNode node) {
-    return node instanceof PlanNode.TableScan
-        || node.inputs().stream().anyMatch(PlanParts::containsScan);
   }
 
   /** Copies a subtree and its producers, and renumbers the readers of shared fragments. */

@@ -115,7 +115,7 @@ public final class RuntimePruning {
   public static void prune(
       DistributedPlan plan, Map<Integer, PrunableScan> scans, PreliminaryQueries queries) {
     if (scans.values().stream().allMatch(scan -> scan.partitionColumns().isEmpty())
-        && plan.fragments().stream().noneMatch(fragment -> hasLimit(fragment.root()))) {
+        && plan.nodes().noneMatch(PlanNode.Limit.class::isInstance)) {
       return;
     }
     queries.selectPoolFor(plan);
@@ -129,11 +129,6 @@ public final class RuntimePruning {
     }
     pruning.deferredJoins.forEach(Runnable::run);
     pruning.deferredLimits.forEach(Runnable::run);
-  }
-
-  private static boolean hasLimit(PlanNode node) {
-    return node instanceof PlanNode.Limit
-        || node.inputs().stream().anyMatch(RuntimePruning::hasLimit);
   }
 
   private void visit(PlanNode node, Distribution distribution) {
