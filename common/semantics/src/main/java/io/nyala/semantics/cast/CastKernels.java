@@ -1,6 +1,5 @@
 package io.nyala.semantics.cast;
 
-import io.nyala.semantics.kernel.DecimalKernels;
 import io.nyala.semantics.text.CivilCalendar;
 import io.nyala.semantics.text.DateText;
 import io.nyala.semantics.text.TextCursor;
@@ -92,7 +91,7 @@ public final class CastKernels {
   }
 
   public static long decimalToInteger(long value, int scale, int bits, NullFlag nullFlag) {
-    long integerPart = value / DecimalKernels.powerOfTen(scale);
+    long integerPart = value / DecimalDigits.powerOfTen(scale);
     if (narrow(integerPart, bits) != integerPart) {
       nullFlag.isNull = true;
     }
@@ -166,21 +165,21 @@ public final class CastKernels {
       long value, int fromScale, int precision, int scale, NullFlag nullFlag) {
     long result = value;
     if (fromScale > scale) {
-      long divisor = DecimalKernels.powerOfTen(fromScale - scale);
+      long divisor = DecimalDigits.powerOfTen(fromScale - scale);
       result = value / divisor;
       long remainder = Math.abs(value - result * divisor);
       if (remainder >= divisor - remainder) {
         result += value < 0 ? -1 : 1;
       }
     } else if (fromScale < scale) {
-      long factor = DecimalKernels.powerOfTen(scale - fromScale);
+      long factor = DecimalDigits.powerOfTen(scale - fromScale);
       if (Math.multiplyHigh(value, factor) != value * factor >> 63) {
         nullFlag.isNull = true;
         return 0;
       }
       result = value * factor;
     }
-    long limit = DecimalKernels.powerOfTen(precision);
+    long limit = DecimalDigits.powerOfTen(precision);
     if (result >= limit || result <= -limit) {
       nullFlag.isNull = true;
     }

@@ -2,6 +2,7 @@ package io.nyala.semantics.kernel;
 
 import io.nyala.semantics.function.Kernel;
 import io.nyala.semantics.type.DecimalTypes;
+import io.nyala.semantics.value.DecimalDigits;
 import io.nyala.semantics.value.Int128;
 import io.nyala.semantics.value.NullFlag;
 import io.nyala.spi.type.DataType;
@@ -21,22 +22,8 @@ import java.util.List;
  * computation with BigDecimal allocates memory.
  */
 public final class DecimalKernels {
-  private static final long[] POWERS_OF_TEN = new long[19];
-
-  static {
-    long power = 1;
-    for (int i = 0; i < POWERS_OF_TEN.length; i++) {
-      POWERS_OF_TEN[i] = power;
-      power *= 10;
-    }
-  }
 
   private DecimalKernels() {}
-
-  /** Returns 10 to the power of {@code exponent}, which must be between 0 and 18. */
-  public static long powerOfTen(int exponent) {
-    return POWERS_OF_TEN[exponent];
-  }
 
   /**
    * Finds the method of this class that implements {@code operation} for the given types. The
@@ -59,7 +46,7 @@ public final class DecimalKernels {
 
   /** Multiplies an unscaled value by 10^{@code digits}. The caller ensures that the result fits. */
   static long scaleUp(long value, int digits) {
-    return digits == 0 ? value : value * POWERS_OF_TEN[digits];
+    return digits == 0 ? value : value * DecimalDigits.powerOfTen(digits);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.nyala.semantics.kernel;
 import io.nyala.semantics.function.NullAware;
 import io.nyala.semantics.value.ByteRange;
 import io.nyala.semantics.value.BytesBuilder;
+import io.nyala.semantics.value.DecimalDigits;
 import io.nyala.semantics.value.Int128;
 import io.nyala.semantics.value.NullFlag;
 import io.nyala.spi.error.ErrorCode;
@@ -117,7 +118,7 @@ public final class FormatKernels {
   public static void formatNumber(
       double value, long digits, NumberFormatCache state, BytesBuilder result) {
     if (MathKernels.isShort(value, digits)) {
-      double unit = (double) DecimalKernels.powerOfTen((int) digits);
+      double unit = (double) DecimalDigits.powerOfTen((int) digits);
       double below = Math.floor(Math.abs(value) * unit);
       double tie = (below + 0.5) / unit;
       // DecimalFormat decides a tie of the printed digits by the binary value.
@@ -149,7 +150,7 @@ public final class FormatKernels {
       return false;
     }
     long magnitude = Math.abs(value);
-    long unit = DecimalKernels.powerOfTen(Math.abs(scale - (int) digits));
+    long unit = DecimalDigits.powerOfTen(Math.abs(scale - (int) digits));
     if (digits >= scale && magnitude > Long.MAX_VALUE / unit) {
       return false;
     }

@@ -1,6 +1,7 @@
 package io.nyala.semantics.kernel;
 
 import io.nyala.semantics.EvaluationContext;
+import io.nyala.semantics.value.DecimalDigits;
 import io.nyala.semantics.value.Int128;
 import io.nyala.semantics.value.NullFlag;
 import io.nyala.spi.error.ErrorCode;
@@ -254,7 +255,7 @@ public final class MathKernels {
       return rounded + 0.0;
     }
     if (isShort(value, digits)) {
-      double unit = (double) DecimalKernels.powerOfTen((int) digits);
+      double unit = (double) DecimalDigits.powerOfTen((int) digits);
       double below = Math.floor(Math.abs(value) * unit);
       return roundAtTie(value, below, (below + 0.5) / unit, mode) / unit;
     }
@@ -273,7 +274,7 @@ public final class MathKernels {
   private static boolean isShort(double value, long digits, double maxUnscaled) {
     return digits >= 0
         && digits <= MAX_SHORT_SCALE
-        && Math.abs(value) * (double) DecimalKernels.powerOfTen((int) digits) < maxUnscaled;
+        && Math.abs(value) * (double) DecimalDigits.powerOfTen((int) digits) < maxUnscaled;
   }
 
   /**
@@ -317,7 +318,7 @@ public final class MathKernels {
       return value;
     }
     if (isShort(value, digits, MAX_SHORT_UNSCALED_FLOAT)) {
-      double unit = (double) DecimalKernels.powerOfTen((int) digits);
+      double unit = (double) DecimalDigits.powerOfTen((int) digits);
       double below = Math.floor(Math.abs(value) * unit);
       return roundAtTie((float) value, below, (float) ((below + 0.5) / unit), mode) / unit;
     }
@@ -349,7 +350,7 @@ public final class MathKernels {
     if (digits < -18) {
       return 0;
     }
-    long unit = DecimalKernels.powerOfTen((int) -digits);
+    long unit = DecimalDigits.powerOfTen((int) -digits);
     long whole = value / unit;
     long remainder = Math.abs(value % unit);
     long half = unit / 2;
@@ -439,7 +440,7 @@ public final class MathKernels {
       return value;
     }
     if (isShort(value, digits)) {
-      double unit = (double) DecimalKernels.powerOfTen((int) digits);
+      double unit = (double) DecimalDigits.powerOfTen((int) digits);
       double nearest = Math.rint(Math.abs(value) * unit);
       return Math.copySign(nearest / unit > Math.abs(value) ? nearest - 1 : nearest, value) / unit
           + 0.0;
@@ -457,7 +458,7 @@ public final class MathKernels {
     if (digits >= 0) {
       return value;
     }
-    return digits < -18 ? 0 : value - value % DecimalKernels.powerOfTen((int) -digits);
+    return digits < -18 ? 0 : value - value % DecimalDigits.powerOfTen((int) -digits);
   }
 
   public static long truncInteger(long value) {

@@ -87,7 +87,11 @@ public final class Int128 {
 
   /** Returns whether the value has at most {@code precision} decimal digits. */
   public boolean fitsPrecision(int precision) {
-    if (precision >= MAX_LONG_DIGITS && fitsLong()) {
+    return fitsPrecision(high, low, precision);
+  }
+
+  public static boolean fitsPrecision(long high, long low, int precision) {
+    if (precision >= MAX_LONG_DIGITS && high == low >> 63) {
       return true;
     }
     long h = high;

@@ -19,4 +19,20 @@ public record Decimal128Vector(int size, boolean @Nullable [] nulls, long[] high
   public long retainedBytes() {
     return VectorSizes.of(nulls) + VectorSizes.of(high) + VectorSizes.of(low);
   }
+
+  /**
+   * Returns the upper 64 bits of a decimal in a vector of this class or in a {@link LongVector}.
+   */
+  public static long highOf(FlatVector decimals, int position) {
+    return decimals instanceof Decimal128Vector wide
+        ? wide.high()[position]
+        : lowOf(decimals, position) >> 63;
+  }
+
+  /** Like {@link #highOf}, for the lower 64 bits. */
+  public static long lowOf(FlatVector decimals, int position) {
+    return decimals instanceof Decimal128Vector wide
+        ? wide.low()[position]
+        : ((LongVector) decimals).values()[position];
+  }
 }

@@ -1,5 +1,6 @@
 package io.nyala.engine.column;
 
+import io.nyala.semantics.value.Int128;
 import io.nyala.spi.vector.Decimal128Vector;
 import io.nyala.spi.vector.Vector;
 
@@ -55,7 +56,7 @@ final class Decimal128Store extends ColumnStore {
 
   @Override
   public int compare(int leftRow, int rightRow) {
-    return compare(
+    return Int128.compare(
         highBits.get(leftRow), lowBits.get(leftRow), highBits.get(rightRow), lowBits.get(rightRow));
   }
 
@@ -63,12 +64,7 @@ final class Decimal128Store extends ColumnStore {
   public int compare(int row, DecodedColumn column, int position) {
     Decimal128Vector vector = (Decimal128Vector) column.base();
     int p = column.basePosition(position);
-    return compare(highBits.get(row), lowBits.get(row), vector.high()[p], vector.low()[p]);
-  }
-
-  private static int compare(long leftHigh, long leftLow, long rightHigh, long rightLow) {
-    int byHigh = Long.compare(leftHigh, rightHigh);
-    return byHigh != 0 ? byHigh : Long.compareUnsigned(leftLow, rightLow);
+    return Int128.compare(highBits.get(row), lowBits.get(row), vector.high()[p], vector.low()[p]);
   }
 
   @Override

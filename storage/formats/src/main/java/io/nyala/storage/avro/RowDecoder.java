@@ -1,7 +1,7 @@
 package io.nyala.storage.avro;
 
-import io.nyala.semantics.kernel.DecimalKernels;
 import io.nyala.semantics.text.TimeZoneConverter;
+import io.nyala.semantics.value.DecimalDigits;
 import io.nyala.semantics.value.Int128;
 import io.nyala.semantics.value.TimestampHolder;
 import io.nyala.semantics.vector.FlatVectorBuilder;
@@ -453,7 +453,7 @@ final class RowDecoder implements DatumReader<Object> {
         digits = digits << Byte.SIZE | value[i] & 0xff;
       }
       long bound =
-          DecimalKernels.powerOfTen(
+          DecimalDigits.powerOfTen(
               Math.min(wanted.precision(), DataType.MAX_LONG_DECIMAL_PRECISION));
       if (digits > -bound && digits < bound) {
         reusedInt128.set(digits);

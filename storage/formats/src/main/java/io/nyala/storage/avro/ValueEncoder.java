@@ -248,15 +248,8 @@ final class ValueEncoder {
   }
 
   private void writeDecimal(FlatVector values, int position) {
-    long low;
-    long high;
-    if (values instanceof Decimal128Vector wide) {
-      low = wide.low()[position];
-      high = wide.high()[position];
-    } else {
-      low = ((LongVector) values).values()[position];
-      high = low >> 63;
-    }
+    long high = Decimal128Vector.highOf(values, position);
+    long low = Decimal128Vector.lowOf(values, position);
     if (avroType == Schema.Type.FIXED) {
       out.writeBigEndian(high, low, schema.getFixedSize());
       return;

@@ -1,6 +1,6 @@
 package io.nyala.storage.format;
 
-import io.nyala.semantics.kernel.DecimalKernels;
+import io.nyala.semantics.value.DecimalDigits;
 import io.nyala.semantics.value.Int128;
 import org.apache.hadoop.hive.common.type.HiveDecimal;
 import org.apache.hadoop.hive.serde2.io.HiveDecimalWritable;
@@ -35,7 +35,7 @@ public final class Decimal128Converter {
     int missingDigits = scale - value.scale();
     while (missingDigits > 0) {
       int step = Math.min(missingDigits, MAX_DIGITS_PER_STEP);
-      long factor = DecimalKernels.powerOfTen(step);
+      long factor = DecimalDigits.powerOfTen(step);
       top = top * factor + Int128.unsignedMultiplyHigh(bottom, factor);
       bottom *= factor;
       missingDigits -= step;

@@ -90,15 +90,8 @@ final class BinaryCellWriter {
   }
 
   private void writeDecimal(DecimalType type, FlatVector values, int position) {
-    long low;
-    long high;
-    if (values instanceof Decimal128Vector wide) {
-      low = wide.low()[position];
-      high = wide.high()[position];
-    } else {
-      low = ((LongVector) values).values()[position];
-      high = low >> 63;
-    }
+    long high = Decimal128Vector.highOf(values, position);
+    long low = Decimal128Vector.lowOf(values, position);
     int length = ByteOutputBuffer.twosComplementLength(high, low);
     out.writeVLong(type.scale());
     out.writeVLong(length);

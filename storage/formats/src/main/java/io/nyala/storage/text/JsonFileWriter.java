@@ -140,14 +140,9 @@ public final class JsonFileWriter extends LineFileWriter {
   }
 
   private void writeDecimal(DecimalType type, FlatVector values, int position) throws IOException {
-    if (values instanceof LongVector longs) {
-      long value = longs.values()[position];
-      decimalConverter.fromInt128(value >> 63, value, type.scale(), reusedHiveDecimal);
-    } else {
-      Decimal128Vector wide = (Decimal128Vector) values;
-      decimalConverter.fromInt128(
-          wide.high()[position], wide.low()[position], type.scale(), reusedHiveDecimal);
-    }
+    long high = Decimal128Vector.highOf(values, position);
+    long low = Decimal128Vector.lowOf(values, position);
+    decimalConverter.fromInt128(high, low, type.scale(), reusedHiveDecimal);
     writeAscii(reusedHiveDecimal.toString());
   }
 

@@ -2,7 +2,7 @@ package io.nyala.storage.text;
 
 import com.fasterxml.jackson.core.io.NumberInput;
 import io.nyala.semantics.json.JsonTokens;
-import io.nyala.semantics.kernel.DecimalKernels;
+import io.nyala.semantics.value.DecimalDigits;
 import io.nyala.semantics.value.Int128;
 import java.nio.charset.StandardCharsets;
 import org.apache.hadoop.hive.serde2.io.HiveDecimalWritable;
@@ -215,11 +215,11 @@ final class TextNumbers {
       return false;
     }
     int allowedDigits = precision - addedZeros;
-    if (allowedDigits < count && digits >= DecimalKernels.powerOfTen(allowedDigits)) {
+    if (allowedDigits < count && digits >= DecimalDigits.powerOfTen(allowedDigits)) {
       return false;
     }
     long value = negative ? -digits : digits;
-    long factor = DecimalKernels.powerOfTen(addedZeros);
+    long factor = DecimalDigits.powerOfTen(addedZeros);
     target.set(Math.multiplyHigh(value, factor), value * factor);
     return true;
   }

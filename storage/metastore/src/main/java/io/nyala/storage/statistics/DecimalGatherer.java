@@ -1,5 +1,6 @@
 package io.nyala.storage.statistics;
 
+import io.nyala.semantics.value.Int128;
 import io.nyala.spi.vector.Decimal128Vector;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LongVector;
@@ -83,18 +84,14 @@ final class DecimalGatherer extends ColumnGatherer {
   }
 
   private void updateMinAndMax(long high, long low) {
-    if (compare(high, low, minHighBits, minLowBits) < 0) {
+    if (Int128.compare(high, low, minHighBits, minLowBits) < 0) {
       minHighBits = high;
       minLowBits = low;
     }
-    if (compare(high, low, maxHighBits, maxLowBits) > 0) {
+    if (Int128.compare(high, low, maxHighBits, maxLowBits) > 0) {
       maxHighBits = high;
       maxLowBits = low;
     }
-  }
-
-  private static int compare(long high, long low, long otherHigh, long otherLow) {
-    return high != otherHigh ? Long.compare(high, otherHigh) : Long.compareUnsigned(low, otherLow);
   }
 
   private double nearestDouble(long high, long low) {
@@ -108,11 +105,7 @@ final class DecimalGatherer extends ColumnGatherer {
 
   private BigDecimal toBigDecimal(long high, long low) {
     BigInteger unscaled =
-        high == low >> 63
-            ? BigInteger.valueOf(low)
-            : BigInteger.valueOf(high)
-                .shiftLeft(Long.SIZE)
-                .or(new BigInteger(Long.toUnsignedString(low)));
+        high == low >> 63 ? BigInteger.valueOf(low) : Int128.toBigInteger(high, low);
     return new BigDecimal(unscaled, scale);
   }
 

@@ -97,12 +97,8 @@ public final class BucketNumbers {
   }
 
   private int hashDecimal(DecimalType type, ColumnView column, int position) {
-    if (column.values() instanceof LongVector longs) {
-      long value = longs.values()[position];
-      return HiveHashes.murmurHashOfDecimal(value >> 63, value, type.scale(), scratch);
-    }
-    Decimal128Vector wide = (Decimal128Vector) column.values();
-    return HiveHashes.murmurHashOfDecimal(
-        wide.high()[position], wide.low()[position], type.scale(), scratch);
+    long high = Decimal128Vector.highOf(column.values(), position);
+    long low = Decimal128Vector.lowOf(column.values(), position);
+    return HiveHashes.murmurHashOfDecimal(high, low, type.scale(), scratch);
   }
 }

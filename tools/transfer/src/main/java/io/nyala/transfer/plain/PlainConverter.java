@@ -1,7 +1,7 @@
 package io.nyala.transfer.plain;
 
-import io.nyala.semantics.kernel.DecimalKernels;
 import io.nyala.semantics.text.CivilCalendar;
+import io.nyala.semantics.value.DecimalDigits;
 import io.nyala.semantics.value.Int128;
 import io.nyala.semantics.value.TimestampHolder;
 import io.nyala.semantics.vector.FlatVectorBuilder;
@@ -106,7 +106,7 @@ public final class PlainConverter {
         || number.precision() + addedZeros > size) {
       return false;
     }
-    decimal.setProduct(number.unscaledValue(), DecimalKernels.powerOfTen(addedZeros));
+    decimal.setProduct(number.unscaledValue(), DecimalDigits.powerOfTen(addedZeros));
     target.set(position, decimal);
     return true;
   }

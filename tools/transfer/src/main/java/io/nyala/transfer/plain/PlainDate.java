@@ -1,7 +1,7 @@
 package io.nyala.transfer.plain;
 
-import io.nyala.semantics.kernel.DecimalKernels;
 import io.nyala.semantics.text.CivilCalendar;
+import io.nyala.semantics.value.DecimalDigits;
 import io.nyala.transfer.value.DateOrder;
 import io.nyala.transfer.value.WrittenDate;
 
@@ -71,7 +71,7 @@ final class PlainDate {
       secondOfMinute = readNumber(2, 2);
       if (skip('.')) {
         int start = at;
-        nanos = readNumber(1, 9) * (int) DecimalKernels.powerOfTen(9 - (at - start));
+        nanos = readNumber(1, 9) * (int) DecimalDigits.powerOfTen(9 - (at - start));
         addToLayout(data[at - 1] == '0' ? 1 : 0);
       }
     }

@@ -1,6 +1,6 @@
 package io.nyala.transfer.plain;
 
-import io.nyala.semantics.kernel.DecimalKernels;
+import io.nyala.semantics.value.DecimalDigits;
 import io.nyala.spi.type.DataType;
 import io.nyala.transfer.value.DecimalMark;
 
@@ -119,14 +119,14 @@ final class PlainNumber {
 
   /** Returns the value of the digits after the decimal mark of a number without an exponent. */
   long fraction() {
-    return integerPart == 0 ? digits : digits - integerPart * DecimalKernels.powerOfTen(scale);
+    return integerPart == 0 ? digits : digits - integerPart * DecimalDigits.powerOfTen(scale);
   }
 
   /** Returns the number of digits without leading zeros; 0 for zero. */
   int precision() {
     int estimate = (Long.SIZE - Long.numberOfLeadingZeros(digits)) * 1233 >>> 12; // log10(2)
     return estimate < DataType.MAX_LONG_DECIMAL_PRECISION
-            && digits >= DecimalKernels.powerOfTen(estimate)
+            && digits >= DecimalDigits.powerOfTen(estimate)
         ? estimate + 1
         : estimate;
   }

@@ -2,6 +2,7 @@ package io.nyala.engine.operator.aggregate;
 
 import io.nyala.engine.column.DecodedColumn;
 import io.nyala.engine.column.LongPages;
+import io.nyala.semantics.value.Int128;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.PhysicalKind;
@@ -225,7 +226,7 @@ final class DecimalSumAccumulator implements Accumulator {
     addToGroup(group, valueHigh + (valueLow >>> 63), valueLow, rows);
     long sumHigh = highHalf(group);
     if ((sumHigh > MAX_SAFE_HIGH_HALF || sumHigh < -MAX_SAFE_HIGH_HALF)
-        && !Decimals.fitsPrecision(sumHigh, lowHalf(group), 38)) {
+        && !Int128.fitsPrecision(sumHigh, lowHalf(group), 38)) {
       markOverflow(group);
     }
   }
@@ -347,8 +348,7 @@ final class DecimalSumAccumulator implements Accumulator {
       long valueHigh = highHalf(from + i);
       long valueLow = lowHalf(from + i);
       nulls[i] =
-          rowCount(from + i) < 1
-              || !Decimals.fitsPrecision(valueHigh, valueLow, sumType.precision());
+          rowCount(from + i) < 1 || !Int128.fitsPrecision(valueHigh, valueLow, sumType.precision());
       hasNulls |= nulls[i];
       resultHigh[i] = nulls[i] ? 0 : valueHigh;
       resultLow[i] = nulls[i] ? 0 : valueLow;

@@ -1,5 +1,7 @@
 package io.nyala.engine.operator.aggregate;
 
+import io.nyala.semantics.value.DecimalDigits;
+import io.nyala.semantics.value.Int128;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -9,40 +11,7 @@ import java.math.RoundingMode;
  * two longs: {@code high} holds the upper 64 bits, and {@code low} the lower 64 bits.
  */
 final class Decimals {
-  /** Maximum number of decimal digits in a long. */
-  private static final int MAX_LONG_DIGITS = 19;
-
-  private static final long[] POWERS_OF_TEN_HIGH = new long[39];
-  private static final long[] POWERS_OF_TEN_LOW = new long[39];
-
-  static {
-    for (int i = 0; i < POWERS_OF_TEN_HIGH.length; i++) {
-      BigInteger power = BigInteger.TEN.pow(i);
-      POWERS_OF_TEN_HIGH[i] = power.shiftRight(64).longValueExact();
-      POWERS_OF_TEN_LOW[i] = power.longValue();
-    }
-  }
-
   private Decimals() {}
-
-  /** Returns whether the absolute value has at most {@code precision} digits. */
-  static boolean fitsPrecision(long high, long low, int precision) {
-    if (precision >= MAX_LONG_DIGITS && high == low >> 63) {
-      return true;
-    }
-    long magnitudeHigh = high;
-    long magnitudeLow = low;
-    if (high < 0) {
-      magnitudeLow = -low;
-      magnitudeHigh = ~high + (magnitudeLow == 0 ? 1 : 0);
-      if (magnitudeHigh < 0) {
-        return false;
-      }
-    }
-    return magnitudeHigh != POWERS_OF_TEN_HIGH[precision]
-        ? magnitudeHigh < POWERS_OF_TEN_HIGH[precision]
-        : Long.compareUnsigned(magnitudeLow, POWERS_OF_TEN_LOW[precision]) < 0;
-  }
 
   /**
    * Multiplies the 128-bit number by 10^shift, divides the product by {@code divisor}, and rounds
@@ -57,7 +26,7 @@ final class Decimals {
     boolean isSmall =
         high == low >> 63 && low > Long.MIN_VALUE / 20_000 && low < Long.MAX_VALUE / 20_000;
     if (isSmall && shift >= 0 && shift <= 4) {
-      long scaled = low * POWERS_OF_TEN_LOW[shift];
+      long scaled = low * DecimalDigits.powerOfTen(shift);
       long quotient = scaled / divisor;
       long remainder = Math.abs(scaled % divisor);
       if (remainder >= divisor - remainder) {
@@ -66,8 +35,7 @@ final class Decimals {
       result[0] = quotient >> 63;
       result[1] = quotient;
     } else {
-      BigInteger value =
-          BigInteger.valueOf(high).shiftLeft(64).add(new BigInteger(Long.toUnsignedString(low)));
+      BigInteger value = Int128.toBigInteger(high, low);
       BigInteger quotient =
           new BigDecimal(value)
               .scaleByPowerOfTen(shift)
@@ -79,6 +47,6 @@ final class Decimals {
       result[0] = quotient.shiftRight(64).longValue();
       result[1] = quotient.longValue();
     }
-    return fitsPrecision(result[0], result[1], precision);
+    return Int128.fitsPrecision(result[0], result[1], precision);
   }
 }

@@ -3,7 +3,7 @@ package io.nyala.storage.orc.stream;
 import static io.nyala.storage.orc.stream.IntegerRunDecoder.CONTINUATION_BITS;
 import static io.nyala.storage.orc.stream.IntegerRunDecoder.joinSevenBitGroups;
 
-import io.nyala.semantics.kernel.DecimalKernels;
+import io.nyala.semantics.value.DecimalDigits;
 import io.nyala.semantics.value.Int128;
 import io.nyala.spi.vector.Decimal128Vector;
 import io.nyala.spi.vector.LongVector;
@@ -143,7 +143,7 @@ final class DecimalDecoder implements ValueDecoder {
     }
     return missingDigits > MAX_LONG_DIGITS
         ? requireZero(value)
-        : value * DecimalKernels.powerOfTen(missingDigits);
+        : value * DecimalDigits.powerOfTen(missingDigits);
   }
 
   private long readVarint() {
@@ -302,7 +302,7 @@ final class DecimalDecoder implements ValueDecoder {
       }
       while (missingDigits > 0) {
         int step = Math.min(missingDigits, MAX_LONG_DIGITS);
-        long factor = DecimalKernels.powerOfTen(step);
+        long factor = DecimalDigits.powerOfTen(step);
         high[i] = high[i] * factor + Int128.unsignedMultiplyHigh(low[i], factor);
         low[i] *= factor;
         missingDigits -= step;
