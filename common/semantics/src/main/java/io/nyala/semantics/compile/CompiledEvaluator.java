@@ -275,7 +275,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
     return withIds(results, ids);
   }
 
-  private static Vector[] withIds(FlatVector[] results, int[] ids) {
+  static Vector[] withIds(FlatVector[] results, int[] ids) {
     Vector[] columns = new Vector[results.length];
     for (int i = 0; i < columns.length; i++) {
       columns[i] = new DictionaryVector(ids.length, results[i], ids);

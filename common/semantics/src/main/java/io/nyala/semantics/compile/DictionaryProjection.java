@@ -90,7 +90,7 @@ final class DictionaryProjection {
       return null;
     }
     boolean isShared = hasFewEntries && !hasLongString && keptBytes <= MAX_SHARED_BYTES;
-    return isShared ? shareResults(ids) : copyResults(ids);
+    return isShared ? CompiledEvaluator.withIds(results, ids) : copyResults(ids);
   }
 
   private void forgetResults(int entryCount) {
@@ -153,14 +153,6 @@ final class DictionaryProjection {
       longest = Math.max(longest, strings.lengths()[i]);
     }
     return longest > MAX_SHARED_STRING_BYTES;
-  }
-
-  private Vector[] shareResults(int[] ids) {
-    Vector[] columns = new Vector[results.length];
-    for (int i = 0; i < columns.length; i++) {
-      columns[i] = new DictionaryVector(ids.length, results[i], ids);
-    }
-    return columns;
   }
 
   private Vector[] copyResults(int[] ids) {

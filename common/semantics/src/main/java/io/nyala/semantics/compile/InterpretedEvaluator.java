@@ -2,7 +2,6 @@ package io.nyala.semantics.compile;
 
 import io.nyala.semantics.EvaluationContext;
 import io.nyala.semantics.interpret.Interpreter;
-import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
@@ -27,13 +26,7 @@ final class InterpretedEvaluator implements ExpressionEvaluator {
 
   @Override
   public int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
-    VectorView result = VectorView.of(project(batch, rows, count));
-    int found = 0;
-    for (int i = 0; i < count; i++) {
-      if (!result.isNull(i) && result.getLong(i) != 0) {
-        selectedRows[found++] = rows[i];
-      }
-    }
-    return found;
+    return ColumnKernelEvaluator.selectTrueRows(
+        project(batch, rows, count), rows, count, selectedRows);
   }
 }

@@ -161,4 +161,8 @@ public final class CivilCalendar {
   public static int secondOfDay(long epochSecond) {
     return (int) Math.floorMod(epochSecond, SECONDS_PER_DAY);
   }
+
+  public static long lastDayOfMonth(long date) {
+    return date - day(date) + lengthOfMonth(year(date), month(date));
+  }
 }

@@ -19,5 +19,23 @@ public enum JoinKind {
   /** Returns the right rows that have at least one match. The output has the right columns. */
   RIGHT_SEMI,
   /** Returns the right rows without a match. The output has the right columns. */
-  RIGHT_ANTI
+  RIGHT_ANTI;
+
+  /**
+   * Returns whether the join can output build rows without a probe row. Each build row must then be
+   * in exactly one task, which rules out a broadcast.
+   */
+  public boolean outputsBuildRowsWithoutProbeRow() {
+    return switch (this) {
+      case RIGHT, FULL, RIGHT_SEMI, RIGHT_ANTI -> true;
+      case INNER, LEFT, LEFT_SEMI, LEFT_ANTI, LEFT_MARK -> false;
+    };
+  }
+
+  public boolean dropsUnmatchedLeftRows() {
+    return switch (this) {
+      case INNER, RIGHT, LEFT_SEMI, RIGHT_SEMI, RIGHT_ANTI -> true;
+      case LEFT, FULL, LEFT_ANTI, LEFT_MARK -> false;
+    };
+  }
 }

@@ -1,6 +1,7 @@
 package io.nyala.spi.vector;
 
 import io.nyala.spi.type.PhysicalKind;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,5 +24,11 @@ public record BytesVector(
         + VectorSizes.of(data)
         + VectorSizes.of(starts)
         + VectorSizes.of(lengths);
+  }
+
+  /** Compares the values at two positions as unsigned bytes. */
+  public int compare(int a, int b) {
+    return Arrays.compareUnsigned(
+        data, starts[a], starts[a] + lengths[a], data, starts[b], starts[b] + lengths[b]);
   }
 }

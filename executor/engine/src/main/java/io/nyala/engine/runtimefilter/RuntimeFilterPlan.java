@@ -6,7 +6,6 @@ import io.nyala.engine.plan.TaskSpec;
 import io.nyala.engine.runtimefilter.JoinKeyExchange.KeyColumnId;
 import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.expression.Expression.ColumnReference;
-import io.nyala.spi.plan.JoinKind;
 import io.nyala.spi.plan.OutputRouting;
 import io.nyala.spi.plan.PlanFragment;
 import io.nyala.spi.plan.PlanNode;
@@ -133,7 +132,7 @@ public final class RuntimeFilterPlan {
 
   /** Finds the joins at or below a node, and connects their keys to the scans that can use them. */
   private void findJoinsAndConnectKeys(int fragment, PlanNode node, JoinKeyExchange keyExchange) {
-    if (node instanceof Join join && dropsUnmatchedLeftRows(join.kind())) {
+    if (node instanceof Join join && join.kind().dropsUnmatchedLeftRows()) {
       Map<Integer, List<ScanTarget>> targetsByRightKey = new LinkedHashMap<>();
       for (int i = 0; i < join.leftKeys().size(); i++) {
         if (!join.nullSafe().get(i) && isFilterableKey(join, i)) {
@@ -150,13 +149,6 @@ public final class RuntimeFilterPlan {
                   new KeyColumnId(fragment, join.id(), rightKey), join, targets, keyExchange));
     }
     node.inputs().forEach(input -> findJoinsAndConnectKeys(fragment, input, keyExchange));
-  }
-
-  private static boolean dropsUnmatchedLeftRows(JoinKind kind) {
-    return switch (kind) {
-      case INNER, RIGHT, LEFT_SEMI, RIGHT_SEMI, RIGHT_ANTI -> true;
-      case LEFT, FULL, LEFT_ANTI, LEFT_MARK -> false;
-    };
   }
 
   private static boolean isFilterableKey(Join join, int key) {

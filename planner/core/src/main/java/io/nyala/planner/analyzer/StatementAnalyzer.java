@@ -34,6 +34,7 @@ import io.nyala.planner.parser.reader.StatementParser;
 import io.nyala.semantics.function.FunctionRegistry;
 import io.nyala.semantics.type.NestedTypes;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.Identifiers;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -569,16 +570,16 @@ public final class StatementAnalyzer {
     List<String> items = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
       items.add(
-          TextReplacements.quoteIdentifier(query.fields().get(i).name())
+          Identifiers.quoteName(query.fields().get(i).name())
               + " AS "
-              + TextReplacements.quoteIdentifier(columns.get(i).name()));
+              + Identifiers.quoteName(columns.get(i).name()));
     }
     return "SELECT "
         + String.join(", ", items)
         + " FROM ("
         + text
         + ") "
-        + TextReplacements.quoteIdentifier(view.table());
+        + Identifiers.quoteName(view.table());
   }
 
   /** See {@link io.nyala.planner.Planner#validateConstraints}. */

@@ -304,7 +304,7 @@ final class JoinPlanner {
 
   private DistributedSides distribute(
       JoinKind kind, Side probe, Side build, JoinStrategy strategy) {
-    boolean canBroadcast = strategy.mayBroadcast() && !outputsBuildRowsWithoutProbeRow(kind);
+    boolean canBroadcast = strategy.mayBroadcast() && !kind.outputsBuildRowsWithoutProbeRow();
     if (probe.rel().isInSingleTask() && build.rel().isInSingleTask()) {
       return gatherBothSides(probe, build);
     }
@@ -339,7 +339,8 @@ final class JoinPlanner {
    */
   private DistributedSides distributeWithoutKeys(JoinKind kind, Side probe, Side build) {
     boolean isSingleColumn = kind != JoinKind.INNER;
-    if (outputsBuildRowsWithoutProbeRow(kind) || (isSingleColumn && probe.rel().isInSingleTask())) {
+    if (kind.outputsBuildRowsWithoutProbeRow()
+        || (isSingleColumn && probe.rel().isInSingleTask())) {
       return gatherBothSides(probe, build);
     }
     PhysicalRel probeRows =
@@ -603,17 +604,6 @@ final class JoinPlanner {
         build.keyColumns(),
         keys.nullSafe(),
         residual);
-  }
-
-  /**
-   * Returns whether the join can output build rows without a probe row. Each build row must then be
-   * in exactly one task, which rules out a broadcast.
-   */
-  private static boolean outputsBuildRowsWithoutProbeRow(JoinKind kind) {
-    return switch (kind) {
-      case RIGHT, FULL, RIGHT_SEMI, RIGHT_ANTI -> true;
-      case INNER, LEFT, LEFT_SEMI, LEFT_ANTI, LEFT_MARK -> false;
-    };
   }
 
   private static boolean outputsProbeColumns(JoinKind kind) {

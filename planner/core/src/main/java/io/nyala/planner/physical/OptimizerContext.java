@@ -77,11 +77,6 @@ public record OptimizerContext(
   }
 
   public EvaluationContext evaluationContext() {
-    return new EvaluationContext(
-        constants.startTime(),
-        constants.zone(),
-        constants.user(),
-        constants.randomSeed(),
-        CancellationToken.checkingThreadInterrupt());
+    return EvaluationContext.of(constants, CancellationToken.checkingThreadInterrupt());
   }
 }

@@ -69,7 +69,7 @@ public record FileSystemConfig(
         splitCommaSeparated(site.get(MOUNTS)));
   }
 
-  private static List<String> splitCommaSeparated(String list) {
+  static List<String> splitCommaSeparated(String list) {
     return Stream.of(list.split(",", -1)).map(String::strip).filter(e -> !e.isEmpty()).toList();
   }
 }

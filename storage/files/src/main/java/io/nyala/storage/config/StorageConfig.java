@@ -5,7 +5,6 @@ import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.config.SiteConfiguration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Nyala's own settings for storage. Settings of HDFS and the metastore's address are read from the
@@ -135,8 +134,8 @@ public record StorageConfig(
         site.get(COMMIT_DIRECTORY),
         site.get(AuditKeys.DIRECTORY),
         site.get(CONDITIONAL_ICEBERG_COMMITS),
-        directories(site.get(SHARED_ICEBERG_DIRECTORIES)),
-        directories(site.get(LOCAL_DIRECTORIES)),
+        FileSystemConfig.splitCommaSeparated(site.get(SHARED_ICEBERG_DIRECTORIES)),
+        FileSystemConfig.splitCommaSeparated(site.get(LOCAL_DIRECTORIES)),
         RestCatalogConfig.allFrom(site),
         ReadConfig.from(site),
         WriteConfig.from(site),
@@ -146,12 +145,5 @@ public record StorageConfig(
         UploadConfig.from(site),
         FileSystemConfig.from(site),
         RemoteConfig.from(site));
-  }
-
-  private static List<String> directories(String list) {
-    return Stream.of(list.split(",", -1))
-        .map(String::strip)
-        .filter(directory -> !directory.isEmpty())
-        .toList();
   }
 }

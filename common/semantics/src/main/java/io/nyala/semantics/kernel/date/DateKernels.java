@@ -171,19 +171,13 @@ public final class DateKernels {
     return CivilCalendar.month(date + 1) != CivilCalendar.month(date);
   }
 
-  private static long lastDayOfMonth(long date) {
-    return date
-        - CivilCalendar.day(date)
-        + CivilCalendar.lengthOfMonth(CivilCalendar.year(date), CivilCalendar.month(date));
-  }
-
   /**
    * Adds months to a date. If the date is the last day of its month, the result is also the last
    * day of a month.
    */
   private static long addMonthsKeepingEndOfMonth(long date, long months) {
     long shiftedDate = CivilCalendar.plusMonths(date, months);
-    return isLastDayOfMonth(date) ? lastDayOfMonth(shiftedDate) : shiftedDate;
+    return isLastDayOfMonth(date) ? CivilCalendar.lastDayOfMonth(shiftedDate) : shiftedDate;
   }
 
   /**
@@ -231,7 +225,7 @@ public final class DateKernels {
   }
 
   public static void lastDay(long date, BytesBuilder result) {
-    DateText.appendDate(lastDayOfMonth(date), result);
+    DateText.appendDate(CivilCalendar.lastDayOfMonth(date), result);
   }
 
   /**

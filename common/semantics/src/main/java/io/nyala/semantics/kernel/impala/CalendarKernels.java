@@ -88,8 +88,8 @@ public final class CalendarKernels {
    */
   public static long addMonths(long date, long count, int unitMonths, NullFlag nullFlag) {
     long moved = CivilCalendar.plusMonths(date, limit(count, MAX_MONTHS) * unitMonths);
-    boolean keepsEnd = Math.abs(unitMonths) == 1 && date == lastDayOfMonth(date);
-    return checkedDate(keepsEnd ? lastDayOfMonth(moved) : moved, nullFlag);
+    boolean keepsEnd = Math.abs(unitMonths) == 1 && date == CivilCalendar.lastDayOfMonth(date);
+    return checkedDate(keepsEnd ? CivilCalendar.lastDayOfMonth(moved) : moved, nullFlag);
   }
 
   public static void addMonths(
@@ -105,12 +105,6 @@ public final class CalendarKernels {
     }
   }
 
-  private static long lastDayOfMonth(long date) {
-    return date
-        - CivilCalendar.day(date)
-        + CivilCalendar.lengthOfMonth(CivilCalendar.year(date), CivilCalendar.month(date));
-  }
-
   static long dateOf(TimestampHolder value) {
     return CivilCalendar.epochSecondToEpochDay(value.seconds);
   }
@@ -121,7 +115,8 @@ public final class CalendarKernels {
         (CivilCalendar.year(a) - CivilCalendar.year(b)) * 12
             + CivilCalendar.month(a)
             - CivilCalendar.month(b);
-    boolean areBothLastDays = a == lastDayOfMonth(a) && b == lastDayOfMonth(b);
+    boolean areBothLastDays =
+        a == CivilCalendar.lastDayOfMonth(a) && b == CivilCalendar.lastDayOfMonth(b);
     return months + (areBothLastDays ? 0 : (CivilCalendar.day(a) - CivilCalendar.day(b)) / 31.0);
   }
 

@@ -80,10 +80,7 @@ public record JoinProperties(
    * matched or the unmatched build rows after all probe rows have been processed.
    */
   boolean tracksBuildMatches() {
-    return switch (kind) {
-      case RIGHT, FULL, RIGHT_SEMI, RIGHT_ANTI -> true;
-      case INNER, LEFT, LEFT_SEMI, LEFT_ANTI, LEFT_MARK -> false;
-    };
+    return kind.outputsBuildRowsWithoutProbeRow();
   }
 
   /**
@@ -188,9 +185,6 @@ public record JoinProperties(
 
   /** Returns whether the join has no result if there are no build rows. */
   boolean isEmptyWithoutBuildRows() {
-    return switch (kind) {
-      case INNER, RIGHT, LEFT_SEMI, RIGHT_SEMI, RIGHT_ANTI -> true;
-      case LEFT, FULL, LEFT_ANTI, LEFT_MARK -> false;
-    };
+    return kind.dropsUnmatchedLeftRows();
   }
 }

@@ -57,10 +57,7 @@ public final class ReplicatedBuildRows {
    * partitioned only by null-safe keys.
    */
   public static boolean supportsJoinKind(JoinKind kind) {
-    return switch (kind) {
-      case INNER, LEFT, LEFT_SEMI, LEFT_ANTI, LEFT_MARK -> true;
-      case RIGHT, FULL, RIGHT_SEMI, RIGHT_ANTI -> false;
-    };
+    return !kind.outputsBuildRowsWithoutProbeRow();
   }
 
   /** Returns whether the build side is complete, which {@link #exportRows} requires. */

@@ -6,7 +6,6 @@ import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.NameResolver;
 import io.nyala.planner.analyzer.scope.Scope;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
-import io.nyala.planner.analyzer.scope.TextReplacements;
 import io.nyala.planner.analyzer.strict.StrictMode;
 import io.nyala.planner.authorization.AccessTracker;
 import io.nyala.planner.authorization.ColumnUse;
@@ -18,6 +17,7 @@ import io.nyala.planner.parser.Macro;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.semantics.function.FunctionDefinition;
 import io.nyala.semantics.function.FunctionKind;
+import io.nyala.spi.catalog.Identifiers;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.function.UserFunction;
@@ -394,9 +394,7 @@ public final class ExpressionAnalyzer {
     if (isUnqualified && !relation.isEmpty()) {
       analysisContext.replaceInViewText(
           name.location(),
-          TextReplacements.quoteIdentifier(relation)
-              + "."
-              + TextReplacements.quoteIdentifier(name.lastPart()));
+          Identifiers.quoteName(relation) + "." + Identifiers.quoteName(name.lastPart()));
     }
     if (resolved.scope() != scope) {
       return resolved.scope().correlatedReference(resolved.field());

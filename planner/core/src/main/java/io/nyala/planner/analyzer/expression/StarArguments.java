@@ -4,10 +4,10 @@ import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.Field;
 import io.nyala.planner.analyzer.scope.Scope;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
-import io.nyala.planner.analyzer.scope.TextReplacements;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.planner.parser.SqlExpression.ColumnName;
+import io.nyala.spi.catalog.Identifiers;
 import io.nyala.spi.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,9 +68,7 @@ final class StarArguments {
   static String quote(List<ColumnName> columns) {
     List<String> names = new ArrayList<>();
     for (ColumnName column : columns) {
-      names.add(
-          String.join(
-              ".", column.parts().stream().map(TextReplacements::quoteIdentifier).toList()));
+      names.add(String.join(".", column.parts().stream().map(Identifiers::quoteName).toList()));
     }
     return String.join(", ", names);
   }

@@ -3,7 +3,6 @@ package io.nyala.planner.analyzer.expression;
 import io.nyala.planner.analyzer.dialect.AddedCalls;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
-import io.nyala.planner.analyzer.scope.TextReplacements;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.context.UserFunctionCatalog;
 import io.nyala.planner.logical.HiveRexBuilder;
@@ -12,6 +11,7 @@ import io.nyala.planner.logical.UserSqlFunction;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.semantics.function.FunctionDefinition;
+import io.nyala.spi.catalog.Identifiers;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -113,7 +113,7 @@ final class UserFunctionAnalyzer {
       Location start = call.location();
       analysisContext.replaceInViewText(
           new Location(start.line(), start.column(), start.start(), start.start()),
-          TextReplacements.quoteIdentifier(database) + ".");
+          Identifiers.quoteName(database) + ".");
     }
     if (function.isEmpty() && builtIn.isPresent()) {
       analysisContext.rememberInView(CALLS_EXTENSIONS, "true");

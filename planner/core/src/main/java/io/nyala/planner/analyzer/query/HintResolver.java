@@ -4,7 +4,6 @@ import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.NameResolver;
 import io.nyala.planner.analyzer.scope.Scope;
-import io.nyala.planner.analyzer.scope.TextReplacements;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.logical.JoinHint;
 import io.nyala.planner.logical.JoinHint.Kind;
@@ -15,6 +14,7 @@ import io.nyala.planner.parser.Query;
 import io.nyala.planner.parser.Query.Relation;
 import io.nyala.planner.parser.Query.SelectItem;
 import io.nyala.planner.parser.SqlExpression.ColumnName;
+import io.nyala.spi.catalog.Identifiers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -71,8 +71,7 @@ final class HintResolver {
         || new NameResolver(context.accessTracker()).find(word, scope) == null) {
       return select.items();
     }
-    context.replaceInViewText(
-        alias.location(), "AS " + TextReplacements.quoteIdentifier(alias.lastPart()));
+    context.replaceInViewText(alias.location(), "AS " + Identifiers.quoteName(alias.lastPart()));
     List<SelectItem> items = new ArrayList<>(select.items());
     items.set(
         0,

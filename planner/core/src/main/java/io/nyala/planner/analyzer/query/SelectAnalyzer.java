@@ -11,7 +11,6 @@ import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.Field;
 import io.nyala.planner.analyzer.scope.Scope;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
-import io.nyala.planner.analyzer.scope.TextReplacements;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.authorization.ColumnUse;
 import io.nyala.planner.logical.IndexedList;
@@ -21,6 +20,7 @@ import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.Query;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.semantics.regex.RegularExpression;
+import io.nyala.spi.catalog.Identifiers;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.type.DataType;
@@ -349,11 +349,11 @@ final class SelectAnalyzer {
               field.name(),
               scope.localReference(field),
               field.sourceTableColumns()));
-      String name = TextReplacements.quoteIdentifier(field.name());
+      String name = Identifiers.quoteName(field.name());
       quotedNames.add(
           field.qualifier().isEmpty()
               ? name
-              : TextReplacements.quoteIdentifier(field.qualifier()) + "." + name);
+              : Identifiers.quoteName(field.qualifier()) + "." + name);
     }
     analysisContext.replaceInViewText(location, String.join(", ", quotedNames));
   }

@@ -7,11 +7,11 @@ import io.nyala.planner.analyzer.scope.Field;
 import io.nyala.planner.analyzer.scope.NameResolver;
 import io.nyala.planner.analyzer.scope.Scope;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
-import io.nyala.planner.analyzer.scope.TextReplacements;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.QualifiedName;
 import io.nyala.planner.parser.Query.SelectItem;
 import io.nyala.planner.parser.SqlExpression.ColumnName;
+import io.nyala.spi.catalog.Identifiers;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.SqlDialect;
@@ -93,7 +93,7 @@ final class StarExpansion {
   }
 
   private static String quote(List<String> path) {
-    return path.stream().map(TextReplacements::quoteIdentifier).collect(Collectors.joining("."));
+    return path.stream().map(Identifiers::quoteName).collect(Collectors.joining("."));
   }
 
   /** Returns the dotted names of the fields; empty unless the star follows the name of a struct. */

@@ -59,10 +59,6 @@ public final class TextReplacements {
     return Map.copyOf(settings);
   }
 
-  public static String quoteIdentifier(String name) {
-    return "`" + name.replace("`", "``") + "`";
-  }
-
   /**
    * Applies the collected replacements to a part of the statement's text, and returns the result.
    *

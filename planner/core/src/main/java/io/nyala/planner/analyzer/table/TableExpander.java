@@ -4,7 +4,6 @@ import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.Field;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
-import io.nyala.planner.analyzer.scope.TextReplacements;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.authorization.ColumnUse;
 import io.nyala.planner.authorization.EditorRead;
@@ -16,6 +15,7 @@ import io.nyala.planner.parser.QualifiedName;
 import io.nyala.planner.parser.Query.Relation;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ForeignObjects;
+import io.nyala.spi.catalog.Identifiers;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableCapability;
@@ -60,9 +60,9 @@ public final class TableExpander {
     }
     analysisContext.replaceInViewText(
         reference.name().location(),
-        TextReplacements.quoteIdentifier(table.name().database())
+        Identifiers.quoteName(table.name().database())
             + "."
-            + TextReplacements.quoteIdentifier(table.name().table()));
+            + Identifiers.quoteName(table.name().table()));
     String key = analysisContext.nextTableReferenceKey();
     TableUse use =
         analysisContext
@@ -170,7 +170,7 @@ public final class TableExpander {
     List<String> items = new ArrayList<>();
     boolean masked = false;
     for (Column column : table.allColumns()) {
-      String name = TextReplacements.quoteIdentifier(column.name());
+      String name = Identifiers.quoteName(column.name());
       String mask = policy.masks().get(column.name());
       if (referenced.contains(column.name())) {
         masked |= mask != null;
@@ -192,14 +192,14 @@ public final class TableExpander {
         "(SELECT "
             + (items.isEmpty() ? "1" : String.join(", ", items))
             + " FROM "
-            + TextReplacements.quoteIdentifier(table.name().database())
+            + Identifiers.quoteName(table.name().database())
             + "."
-            + TextReplacements.quoteIdentifier(table.name().table())
+            + Identifiers.quoteName(table.name().table())
             + policy.rowFilter().map(filter -> " WHERE " + filter).orElse("")
             + ")"
             + (reference.alias().isPresent()
                 ? ""
-                : " " + TextReplacements.quoteIdentifier(table.name().table())));
+                : " " + Identifiers.quoteName(table.name().table())));
   }
 
   /**

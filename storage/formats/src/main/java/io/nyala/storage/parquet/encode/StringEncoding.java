@@ -4,7 +4,6 @@ import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.storage.format.ByteOutputBuffer;
 import io.nyala.storage.format.PlainDictionary;
-import java.util.Arrays;
 import org.apache.parquet.column.statistics.Statistics;
 import org.apache.parquet.io.api.Binary;
 
@@ -37,9 +36,9 @@ final class StringEncoding implements ValueEncoding {
     int min = positions[0];
     int max = min;
     for (int i = 1; i < count; i++) {
-      if (compare(strings, positions[i], max) > 0) {
+      if (strings.compare(positions[i], max) > 0) {
         max = positions[i];
-      } else if (compare(strings, positions[i], min) < 0) {
+      } else if (strings.compare(positions[i], min) < 0) {
         min = positions[i];
       }
     }
@@ -48,14 +47,6 @@ final class StringEncoding implements ValueEncoding {
           Binary.fromReusedByteArray(
               strings.data(), strings.starts()[position], strings.lengths()[position]));
     }
-  }
-
-  private static int compare(BytesVector strings, int a, int b) {
-    byte[] data = strings.data();
-    int aStart = strings.starts()[a];
-    int bStart = strings.starts()[b];
-    return Arrays.compareUnsigned(
-        data, aStart, aStart + strings.lengths()[a], data, bStart, bStart + strings.lengths()[b]);
   }
 
   @Override

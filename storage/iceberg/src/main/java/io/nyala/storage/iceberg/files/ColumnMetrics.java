@@ -149,9 +149,9 @@ final class ColumnMetrics {
     int smallest = positions[0];
     int greatest = positions[0];
     for (int i = 1; i < size; i++) {
-      if (compare(values, positions[i], smallest) < 0) {
+      if (values.compare(positions[i], smallest) < 0) {
         smallest = positions[i];
-      } else if (compare(values, positions[i], greatest) > 0) {
+      } else if (values.compare(positions[i], greatest) > 0) {
         greatest = positions[i];
       }
     }
@@ -163,18 +163,6 @@ final class ColumnMetrics {
     if (Arrays.compareUnsigned(upper, maxBytes) > 0) {
       maxBytes = upper;
     }
-  }
-
-  private static int compare(BytesVector values, int left, int right) {
-    int[] starts = values.starts();
-    int[] lengths = values.lengths();
-    return Arrays.compareUnsigned(
-        values.data(),
-        starts[left],
-        starts[left] + lengths[left],
-        values.data(),
-        starts[right],
-        starts[right] + lengths[right]);
   }
 
   private static byte[] copy(BytesVector values, int position) {
