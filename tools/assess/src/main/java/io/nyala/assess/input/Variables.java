@@ -66,7 +66,7 @@ final class Variables {
             .findFirst();
   }
 
-  /** Replaces the variables that have a value. Stops early if a variable refers to itself. */
+  /** Replaces the variables that have a value, except those that refer to themselves. */
   String replaceKnown(String text) {
     if ("false".equalsIgnoreCase(values.get("hiveconf:hive.variable.substitute"))) {
       return text;
@@ -76,8 +76,9 @@ final class Variables {
       StringBuilder next = new StringBuilder();
       Matcher reference = REFERENCE.matcher(current);
       while (next.length() <= MAX_LENGTH && reference.find()) {
-        reference.appendReplacement(
-            next, Matcher.quoteReplacement(valueOf(reference.group(1)).orElse(reference.group())));
+        String found = reference.group();
+        String value = valueOf(reference.group(1)).filter(it -> !it.contains(found)).orElse(found);
+        reference.appendReplacement(next, Matcher.quoteReplacement(value));
       }
       if (next.length() > MAX_LENGTH) {
         return text;
