@@ -70,11 +70,11 @@ public final class CodePageChooser {
     /** The detector's confidence, from 0 to 100. */
     private final int confidence;
 
-    Reading(List<CodePage> pages, List<String> words, Spelling spelling, int confidence) {
+    Reading(List<CodePage> pages, List<String> words, int confidence) {
       this.page = pages.get(0);
       this.words = words;
       this.confidence = confidence;
-      int[] foreign = spelling.countForeignLetters(words, pages);
+      int[] foreign = Spelling.countForeignLetters(words, pages);
       this.isOrdinaryWestern = page == CodePage.WESTERN && Spelling.isOrdinaryWestern(words);
       int[] misspelled =
           words.stream()
@@ -201,11 +201,9 @@ public final class CodePageChooser {
       }
     }
     CharsetMatch[] matches = new CharsetDetector().setText(sample.joined()).detectAll();
-    Spelling spelling = new Spelling();
     List<Reading> readings = new ArrayList<>();
     pagesByText.forEach(
-        (text, pages) ->
-            readings.add(new Reading(pages, text, spelling, confidence(pages, matches))));
+        (text, pages) -> readings.add(new Reading(pages, text, confidence(pages, matches))));
     readings.sort(
         Comparator.comparingInt(Reading::faults)
             .thenComparing(reading -> hasEnoughForDetector() ? -reading.confidence : 0));

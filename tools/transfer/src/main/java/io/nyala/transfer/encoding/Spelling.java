@@ -7,9 +7,9 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetEncoder;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
@@ -117,7 +117,9 @@ final class Spelling {
               // ó of the Mac, ă of Romanian, ż of Polish, and the punctuation of Big5
               "\\p{L}—|ã$|[¿¡]\\p{Ll}"));
 
-  private final Map<String, UnicodeSet> alphabets = new HashMap<>();
+  private static final Map<String, UnicodeSet> LETTERS = new ConcurrentHashMap<>();
+
+  private Spelling() {}
 
   /**
    * Returns the number of places at which the word is not spelled like a word.
@@ -146,12 +148,12 @@ final class Spelling {
    * Returns for each word how many of its letters are foreign to the language that fits all words
    * best. A word of an alphabet counts once, because it may be a foreign name.
    */
-  int[] countForeignLetters(List<String> words, List<CodePage> pages) {
+  static int[] countForeignLetters(List<String> words, List<CodePage> pages) {
     int most = pages.get(0).isMultiByte() ? Integer.MAX_VALUE : 1;
     return pages.stream()
         .flatMap(page -> page.languages().stream())
         .distinct()
-        .map(language -> alphabets.computeIfAbsent(language, Spelling::loadAlphabet))
+        .map(language -> LETTERS.computeIfAbsent(language, Spelling::loadAlphabet))
         .map(
             alphabet ->
                 words.stream()
@@ -193,6 +195,6 @@ final class Spelling {
       }
       default -> {}
     }
-    return alphabet;
+    return alphabet.freeze();
   }
 }
