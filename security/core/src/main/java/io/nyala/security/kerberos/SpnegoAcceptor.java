@@ -14,6 +14,7 @@ import org.ietf.jgss.Oid;
  * is all that HTTP needs. Thread-safe.
  */
 public final class SpnegoAcceptor {
+  private static final GSSManager MANAGER = GSSManager.getInstance();
   private static final String SPNEGO_OID = "1.3.6.1.5.5.2";
   private static final String KERBEROS_OID = "1.2.840.113554.1.2.2";
 
@@ -70,14 +71,13 @@ public final class SpnegoAcceptor {
   }
 
   private AcceptedClient acceptAsService(byte[] token) throws GSSException {
-    GSSManager manager = GSSManager.getInstance();
     GSSCredential credential =
-        manager.createCredential(
+        MANAGER.createCredential(
             null,
             GSSCredential.INDEFINITE_LIFETIME,
             new Oid[] {new Oid(SPNEGO_OID), new Oid(KERBEROS_OID)},
             GSSCredential.ACCEPT_ONLY);
-    GSSContext context = manager.createContext(credential);
+    GSSContext context = MANAGER.createContext(credential);
     try {
       byte[] reply = context.acceptSecContext(token, 0, token.length);
       if (!context.isEstablished()) {

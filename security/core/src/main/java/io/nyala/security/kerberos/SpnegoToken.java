@@ -12,6 +12,7 @@ import org.ietf.jgss.Oid;
 
 /** Creates the value of the HTTP header {@code Authorization} for a Kerberos (SPNEGO) client. */
 public final class SpnegoToken {
+  private static final GSSManager MANAGER = GSSManager.getInstance();
   private static final String SPNEGO_OID = "1.3.6.1.5.5.2";
 
   /** Fragments of the JDK's messages for a silent KDC, an expired login and a wrong clock. */
@@ -42,10 +43,9 @@ public final class SpnegoToken {
   }
 
   private static String createToken(String host) throws GSSException {
-    GSSManager manager = GSSManager.getInstance();
-    GSSName service = manager.createName("HTTP@" + host, GSSName.NT_HOSTBASED_SERVICE);
+    GSSName service = MANAGER.createName("HTTP@" + host, GSSName.NT_HOSTBASED_SERVICE);
     GSSContext context =
-        manager.createContext(service, new Oid(SPNEGO_OID), null, GSSContext.DEFAULT_LIFETIME);
+        MANAGER.createContext(service, new Oid(SPNEGO_OID), null, GSSContext.DEFAULT_LIFETIME);
     try {
       context.requestMutualAuth(true);
       byte[] token = context.initSecContext(new byte[0], 0, 0);
