@@ -43,6 +43,13 @@ public final class TestCertificates {
   }
 
   private static void keytool(Path store, List<String> arguments) throws Exception {
+    List<String> all = new ArrayList<>(arguments);
+    all.addAll(List.of("-alias", "a", "-keystore", store.toString()));
+    runKeytool(PASSWORD, all);
+  }
+
+  /** Runs the JDK's keytool on a PKCS12 store. */
+  public static void runKeytool(String password, List<String> arguments) throws Exception {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
     // Each load of the store would repeat the default of 10,000 iterations.
@@ -53,8 +60,7 @@ public final class TestCertificates {
             "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
             "-J-Dkeystore.pkcs12.macIterationCount=1"));
     command.addAll(arguments);
-    command.addAll(List.of("-alias", "a", "-storetype", "PKCS12", "-storepass", PASSWORD));
-    command.addAll(List.of("-keystore", store.toString()));
+    command.addAll(List.of("-storetype", "PKCS12", "-storepass", password));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(output).isZero();

@@ -73,10 +73,14 @@ public final class TestKdc implements AutoCloseable {
   /** Creates a principal and returns its keytab. */
   public Path keytab(String name) throws KrbException {
     String principal = name + "@" + REALM;
-    Path keytab = directory.resolve(name.replace('/', '_') + ".keytab");
-    kdc.createPrincipal(principal, "secret-" + name);
+    Path keytab = keytabFile(name);
+    kdc.createPrincipal(principal);
     kdc.exportPrincipal(principal, keytab.toFile());
     return keytab;
+  }
+
+  private Path keytabFile(String name) {
+    return directory.resolve(name.replace('/', '_') + ".keytab");
   }
 
   /** A ticket of a principal whose keytab was made, as {@code kinit} leaves it. */
@@ -84,7 +88,8 @@ public final class TestKdc implements AutoCloseable {
     Path cache = directory.resolve(name + ".ccache");
     kdc.getKrbClient()
         .storeTicket(
-            kdc.getKrbClient().requestTgt(name + "@" + REALM, "secret-" + name), cache.toFile());
+            kdc.getKrbClient().requestTgt(name + "@" + REALM, keytabFile(name).toFile()),
+            cache.toFile());
     return cache;
   }
 

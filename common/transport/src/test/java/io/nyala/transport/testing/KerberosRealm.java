@@ -30,7 +30,6 @@ import org.apache.kerby.kerberos.kerb.type.ticket.TgtTicket;
  */
 public final class KerberosRealm {
   public static final String REALM = "NYALA.TEST";
-  private static final String PASSWORD = "secret";
   private static final String KRB5_CONF = "java.security.krb5.conf";
   private static KerberosRealm shared;
 
@@ -151,7 +150,7 @@ public final class KerberosRealm {
         name -> {
           Path file = directory.resolve(name.replace('/', '-') + ".keytab");
           try {
-            kdc.createPrincipal(name, PASSWORD);
+            kdc.createPrincipal(name);
             kdc.exportPrincipal(name, file.toFile());
           } catch (KrbException e) {
             throw new IllegalStateException(e);

@@ -26,6 +26,14 @@ public final class ScratchPostgres implements AutoCloseable {
   private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
   private static final long LIMIT_SECONDS = 120;
 
+  /**
+   * {@link DatabaseLab#PASSWORD} as PostgreSQL stores it (RFC 5803), but with one iteration. Each
+   * login would repeat the default of 4,096.
+   */
+  private static final String VERIFIER =
+      "SCRAM-SHA-256$1:c2FsdA==$6IV5DZV1iFJ0VGBgBMGTFM+Ora3GKaaetXU74DQydPA="
+          + ":ubpR6gM9K1sRYoP9jpM5SMYhq4HyxxHxlX7YiYuGqs4=";
+
   private final Path directory = Files.createTempDirectory("nyala-postgres");
   private final int port;
   private final Process server;
@@ -33,7 +41,7 @@ public final class ScratchPostgres implements AutoCloseable {
   public ScratchPostgres() throws Exception {
     // The server refuses to run as root, so another account may need the directory.
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
-    Files.writeString(directory.resolve("password"), DatabaseLab.PASSWORD);
+    Files.writeString(directory.resolve("password"), VERIFIER);
     Process initdb =
         start("initdb -D data -U " + DatabaseLab.USER + " --pwfile=password -E UTF8 --locale=C -N");
     if (!initdb.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS) || initdb.exitValue() != 0) {

@@ -1,5 +1,6 @@
 package io.nyala.security.authentication;
 
+import static java.math.BigInteger.ONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -18,7 +19,7 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
-import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
@@ -28,6 +29,7 @@ import io.nyala.security.TestCertificates;
 import io.nyala.security.authentication.HttpScheme.RefusedException;
 import io.nyala.security.identity.AuthenticatedName;
 import io.nyala.spi.config.SiteConfiguration;
+import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -55,8 +57,8 @@ class BearerSchemeTest {
 
   @BeforeAll
   static void start() throws Exception {
-    rsa = new RSAKeyGenerator(2048).keyID("r").generate();
-    stranger = new RSAKeyGenerator(2048).keyID("r").generate();
+    rsa = rsaKey(105, 179);
+    stranger = rsaKey(1397, 3177);
     curve = new ECKeyGenerator(Curve.P_256).keyID("e").generate();
     scheme = scheme(keySet("jwks.json", rsa.toPublicJWK(), curve.toPublicJWK()));
   }
@@ -93,6 +95,23 @@ class BearerSchemeTest {
     SignedJWT token = new SignedJWT(new JWSHeader.Builder(algorithm).keyID(key).build(), claims);
     token.sign(signer);
     return token.serialize();
+  }
+
+  /** Builds a key from two known primes below 2^1024, because a search for primes takes seconds. */
+  private static RSAKey rsaKey(int firstDistance, int secondDistance) {
+    BigInteger p = ONE.shiftLeft(1024).subtract(BigInteger.valueOf(firstDistance));
+    BigInteger q = ONE.shiftLeft(1024).subtract(BigInteger.valueOf(secondDistance));
+    BigInteger e = BigInteger.valueOf(65_537);
+    BigInteger d = e.modInverse(p.subtract(ONE).multiply(q.subtract(ONE)));
+    return new RSAKey.Builder(Base64URL.encode(p.multiply(q)), Base64URL.encode(e))
+        .privateExponent(Base64URL.encode(d))
+        .firstPrimeFactor(Base64URL.encode(p))
+        .secondPrimeFactor(Base64URL.encode(q))
+        .firstFactorCRTExponent(Base64URL.encode(d.mod(p.subtract(ONE))))
+        .secondFactorCRTExponent(Base64URL.encode(d.mod(q.subtract(ONE))))
+        .firstCRTCoefficient(Base64URL.encode(q.modInverse(p)))
+        .keyID("r")
+        .build();
   }
 
   private static String rsa(JWTClaimsSet.Builder claims) throws JOSEException {

@@ -3,14 +3,15 @@ package io.nyala.security.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.security.TestCertificates;
 import io.nyala.spi.config.SiteConfiguration;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -99,12 +100,8 @@ class AdminConnectorTest {
 
   private Path store() throws Exception {
     Path file = directory.resolve("store" + ++stores);
-    String keytool =
-        "%s/bin/keytool -genkeypair -alias a -keyalg EC -dname CN=localhost -storetype PKCS12 -storepass %s -keystore %s"
-            .formatted(System.getProperty("java.home"), PASSWORD, file);
-    Process process = new ProcessBuilder(keytool.split(" ")).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
+    String arguments = "-genkeypair -alias a -keyalg EC -dname CN=localhost -keystore " + file;
+    TestCertificates.runKeytool(PASSWORD, List.of(arguments.split(" ")));
     return file;
   }
 

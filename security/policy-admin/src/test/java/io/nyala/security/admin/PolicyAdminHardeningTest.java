@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.unboundid.ldap.listener.InMemoryDirectoryServer;
 import com.unboundid.ldap.listener.InMemoryDirectoryServerConfig;
+import io.nyala.security.TestCertificates;
 import io.nyala.security.TestKdc;
 import io.nyala.security.kerberos.KerberosLogin;
 import io.nyala.security.kerberos.SpnegoToken;
@@ -138,20 +139,7 @@ class PolicyAdminHardeningTest {
   }
 
   private static void keytool(String... arguments) throws Exception {
-    String[] command = new String[arguments.length + 5];
-    command[0] = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
-    System.arraycopy(arguments, 0, command, 1, arguments.length);
-    command[arguments.length + 1] = "-storetype";
-    command[arguments.length + 2] = "PKCS12";
-    command[arguments.length + 3] = "-storepass";
-    command[arguments.length + 4] = PASSWORD;
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("keytool.out").toFile())
-            .start();
-    assertThat(process.waitFor(240, TimeUnit.SECONDS)).isTrue();
-    assertThat(process.exitValue()).as(Files.readString(directory.resolve("keytool.out"))).isZero();
+    TestCertificates.runKeytool(PASSWORD, List.of(arguments));
   }
 
   private static SSLContext trusting() throws Exception {
