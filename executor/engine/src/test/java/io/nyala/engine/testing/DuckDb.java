@@ -77,11 +77,12 @@ public final class DuckDb implements AutoCloseable {
 
   private static @Nullable Object value(DataType type, ResultSet result, int column)
       throws SQLException {
-    if (result.getObject(column) == null) {
+    Object object = result.getObject(column);
+    if (object == null) {
       return null;
     }
     if (type instanceof DecimalType decimal) {
-      BigDecimal value = result.getBigDecimal(column);
+      BigDecimal value = object instanceof BigDecimal exact ? exact : result.getBigDecimal(column);
       return value.setScale(decimal.scale());
     }
     return switch (type.kind()) {

@@ -39,10 +39,12 @@ public final class RowLists {
   public static List<List<@Nullable Object>> of(List<DataType> types, List<VectorBatch> batches) {
     List<List<@Nullable Object>> rows = new ArrayList<>();
     for (VectorBatch batch : batches) {
+      DecodedColumn[] columns = new DecodedColumn[batch.size() == 0 ? 0 : types.size()];
+      Arrays.setAll(columns, i -> DecodedColumn.of(batch.column(i)));
       for (int position = 0; position < batch.size(); position++) {
         List<@Nullable Object> row = new ArrayList<>();
         for (int i = 0; i < types.size(); i++) {
-          row.add(value(types.get(i), DecodedColumn.of(batch.column(i)), position));
+          row.add(value(types.get(i), columns[i], position));
         }
         rows.add(row);
       }
@@ -58,14 +60,14 @@ public final class RowLists {
       String description,
       List<List<@Nullable Object>> actual,
       List<List<@Nullable Object>> expected) {
-    if (!groupedByText(actual).equals(groupedByText(expected))) {
+    if (!countRows(actual).equals(countRows(expected))) {
       assertThat(actual).as("%s", description).containsExactlyInAnyOrderElementsOf(expected);
     }
   }
 
-  private static Map<String, List<List<@Nullable Object>>> groupedByText(
-      List<List<@Nullable Object>> rows) {
-    return rows.stream().collect(Collectors.groupingBy(List::toString));
+  /** Returns how often each row occurs. */
+  public static Map<List<@Nullable Object>, Long> countRows(List<List<@Nullable Object>> rows) {
+    return rows.stream().collect(Collectors.groupingBy(row -> row, Collectors.counting()));
   }
 
   private static @Nullable Object value(DataType type, DecodedColumn column, int position) {

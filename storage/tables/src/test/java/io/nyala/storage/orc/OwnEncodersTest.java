@@ -204,8 +204,9 @@ class OwnEncodersTest {
     append(writer, rows, false);
     writer.flush();
     long rowCount = ROWS;
+    ColumnView[] views = toViews(rows, false);
     while (writer.bufferBytes() < 12 << 20) {
-      append(writer, rows, false);
+      writer.write(views, IntStream.range(0, ROWS).toArray(), ROWS);
       rowCount += ROWS;
     }
     writer.flush();
@@ -323,6 +324,11 @@ class OwnEncodersTest {
 
   private static void append(
       OrcFileWriter writer, List<List<Object>> rows, boolean usesDictionaries) throws IOException {
+    writer.write(
+        toViews(rows, usesDictionaries), IntStream.range(0, rows.size()).toArray(), rows.size());
+  }
+
+  private static ColumnView[] toViews(List<List<Object>> rows, boolean usesDictionaries) {
     ColumnView[] views = new ColumnView[COLUMNS.size()];
     for (int i = 0; i < views.length; i++) {
       int column = i;
@@ -341,7 +347,7 @@ class OwnEncodersTest {
                   .column(0));
       views[i] = usesDictionaries ? new ColumnView(flat.values(), ids) : flat;
     }
-    writer.write(views, IntStream.range(0, rows.size()).toArray(), rows.size());
+    return views;
   }
 
   private static List<List<Object>> randomRows(Random random) {

@@ -1,5 +1,6 @@
 package io.nyala.engine.operator.join;
 
+import static io.nyala.engine.testing.RowLists.countRows;
 import static io.nyala.engine.testing.RowLists.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -156,9 +157,8 @@ final class RangeJoinTest {
     for (Condition condition : conditions().toList()) {
       Join join = join(kind, condition.terms());
       assertThat(JoinProperties.of(join).isRangeJoin()).isTrue();
-      List<String> expected =
-          sorted(oracle().query(sql(kind, condition.sql()), join.outputTypes()));
-      assertThat(sorted(RowLists.of(join.outputTypes(), JoinRunner.run(join, left, right, 100))))
+      var expected = countRows(oracle().query(sql(kind, condition.sql()), join.outputTypes()));
+      assertThat(countRows(RowLists.of(join.outputTypes(), JoinRunner.run(join, left, right, 100))))
           .as("%s on %s", kind, condition.sql())
           .isEqualTo(expected);
       List<VectorBatch> spilled =
@@ -170,7 +170,7 @@ final class RangeJoinTest {
               1L << 30,
               true,
               new long[1]);
-      assertThat(sorted(RowLists.of(join.outputTypes(), spilled)))
+      assertThat(countRows(RowLists.of(join.outputTypes(), spilled)))
           .as("%s on %s, forced spill", kind, condition.sql())
           .isEqualTo(expected);
     }
@@ -182,10 +182,10 @@ final class RangeJoinTest {
   void agreesWithDuckDbIfManyRowsHaveEqualKeys(JoinKind kind) throws Exception {
     for (Condition condition : conditions().toList()) {
       Join join = withKey(join(kind, condition.terms()), 3);
-      assertThat(sorted(RowLists.of(join.outputTypes(), JoinRunner.run(join, left, right, 100))))
+      assertThat(countRows(RowLists.of(join.outputTypes(), JoinRunner.run(join, left, right, 100))))
           .as("%s on %s", kind, condition.sql())
           .isEqualTo(
-              sorted(
+              countRows(
                   oracle()
                       .query(sql(kind, "t.c3 = u.c3 AND " + condition.sql()), join.outputTypes())));
     }
@@ -234,10 +234,6 @@ final class RangeJoinTest {
     assertThat(
             JoinRunner.run(join, points, spans, 4096).stream().mapToLong(VectorBatch::size).sum())
         .isEqualTo(40_000);
-  }
-
-  private static List<String> sorted(List<List<@Nullable Object>> rows) {
-    return rows.stream().map(List::toString).sorted().toList();
   }
 
   /** Nested loops would compare 4 × 10¹⁰ pairs. */

@@ -29,21 +29,26 @@ public final class Rows {
 
   public static List<List<Object>> of(List<DataType> types, VectorBatch batch) {
     List<List<Object>> rows = new ArrayList<>();
+    ColumnView[] views = new ColumnView[types.size()];
     for (int row = 0; row < batch.size(); row++) {
       List<Object> values = new ArrayList<>();
       for (int column = 0; column < types.size(); column++) {
-        values.add(value(types.get(column), batch.column(column), row));
+        DataType type = types.get(column);
+        if (type.isNested()) {
+          values.add(Literals.readValue(batch.column(column), row, type));
+          continue;
+        }
+        if (row == 0) {
+          views[column] = ColumnView.of(batch.column(column));
+        }
+        values.add(value(type, views[column], row));
       }
       rows.add(values);
     }
     return rows;
   }
 
-  private static Object value(DataType type, Vector vector, int row) {
-    if (type.isNested()) {
-      return Literals.readValue(vector, row, type);
-    }
-    ColumnView column = ColumnView.of(vector);
+  private static Object value(DataType type, ColumnView column, int row) {
     int position = column.position(row);
     FlatVector values = column.values();
     if (values.isNull(position)) {
