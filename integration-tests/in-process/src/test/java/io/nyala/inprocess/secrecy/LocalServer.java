@@ -220,6 +220,7 @@ public final class LocalServer implements AutoCloseable {
     hadoop.set("hive.metastore.warehouse.dir", warehouse);
     hadoop.set("hive.metastore.uris", metastore.uri());
     settings.forEach(hadoop::set);
+    LocalFiles.evictOtherClass(hadoop);
     Map<String, String> site =
         new HashMap<>(
             Map.of(

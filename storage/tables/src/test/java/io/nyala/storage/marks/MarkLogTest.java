@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.spi.catalog.TableName;
 import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.hdfs.testing.PosixFiles;
 import io.nyala.storage.marks.MarkVersion.Claim;
 import io.nyala.storage.marks.MarkVersion.Writer;
 import java.io.IOException;
@@ -33,7 +34,7 @@ final class MarkLogTest {
   void open() {
     Configuration hadoop = new Configuration(false);
     hadoop.set("fs.defaultFS", "file:///");
-    hadoop.set("fs.file.impl", "org.apache.hadoop.fs.LocalFileSystem");
+    PosixFiles.select(hadoop);
     log = new MarkLog(new HdfsAccess(hadoop), new org.apache.hadoop.fs.Path(directory.toUri()));
   }
 

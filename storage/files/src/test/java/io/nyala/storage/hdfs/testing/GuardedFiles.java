@@ -13,7 +13,6 @@ import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Path;
-import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.RemoteIterator;
 import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsPermission;
@@ -27,7 +26,7 @@ import org.apache.hadoop.util.Progressable;
  * client was made for, and knows who made what. Nobody can be made {@link #STRANGER}. Directories
  * called {@link #SHARED} have the sticky bit.
  */
-public final class GuardedFiles extends RawLocalFileSystem {
+public final class GuardedFiles extends PosixFiles {
   /** A user for whom no service may act. */
   public static final String STRANGER = "stranger";
 

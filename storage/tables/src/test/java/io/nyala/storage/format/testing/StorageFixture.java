@@ -20,6 +20,7 @@ import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.config.StorageConfig;
+import io.nyala.storage.hdfs.testing.PosixFiles;
 import io.nyala.storage.hdfs.testing.TestMemory;
 import io.nyala.storage.source.HdfsBatchSourceFactory;
 import java.io.File;
@@ -42,7 +43,7 @@ public final class StorageFixture {
   public static org.apache.hadoop.conf.Configuration hadoop() {
     org.apache.hadoop.conf.Configuration hadoop = new org.apache.hadoop.conf.Configuration(false);
     hadoop.set("fs.defaultFS", "file:///");
-    hadoop.set("fs.file.impl", "org.apache.hadoop.fs.LocalFileSystem");
+    PosixFiles.select(hadoop);
     return hadoop;
   }
 
