@@ -7,6 +7,7 @@ import io.nyala.sandbox.control.SandboxLayout;
 import io.nyala.sandbox.control.SandboxOptions;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.data.SampleData;
+import io.trino.tpch.TextPool;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -137,6 +138,8 @@ public final class TestSandbox implements BeforeAllCallback {
         }
         started.start(OPTIONS, (what, took) -> System.out.printf("sandbox: %s %s%n", what, took));
         sandbox = started;
+        // TPC-H's generator first builds 300 MB of text, which can overlap with the other tables.
+        new Thread(TextPool::getDefaultTextPool, "tpch-text").start();
         new SampleData(started)
             .load(SCALE, (what, took) -> System.out.printf("data: %s %s%n", what, took));
         ready = true;

@@ -125,8 +125,11 @@ class KerberosRefusalTest {
   /** A listener who sends a token again, at once and when the ticket has ended. */
   @Test
   void aTokenIsGoodForOneHandshake() throws KrbException, IOException, GSSException {
-    Instant end = Instant.now().minus(SKEW).plusSeconds(20);
-    Subject holder = TicketForge.ofCoordinator().holder(SandboxPrincipals.of("alice"), end);
+    TicketForge forge = TicketForge.ofCoordinator();
+    // Loads the classes before the few seconds of the ticket begin.
+    RawHandshake.token(forge.holder(SandboxPrincipals.of("alice"), Instant.now().plusSeconds(60)));
+    Instant end = Instant.now().minus(SKEW).plusSeconds(7);
+    Subject holder = forge.holder(SandboxPrincipals.of("alice"), end);
     byte[] token = RawHandshake.token(holder);
     assertThat(RawHandshake.send("GSSAPI", token)).isEqualTo(Answer.ACCEPTED);
     assertThat(RawHandshake.send("GSSAPI", token)).isNotEqualTo(Answer.ACCEPTED);
