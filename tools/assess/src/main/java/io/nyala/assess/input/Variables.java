@@ -83,11 +83,10 @@ final class Variables {
       if (next.length() > MAX_LENGTH) {
         return text;
       }
-      String replaced = reference.appendTail(next).toString();
-      if (replaced.equals(current)) {
+      if (current.contentEquals(reference.appendTail(next))) {
         break;
       }
-      current = replaced;
+      current = next.toString();
     }
     return current;
   }
