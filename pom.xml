@@ -180,6 +180,7 @@
     <!-- the last Spark for which Iceberg has a runtime -->
     <spark-iceberg.version>4.1.4</spark-iceberg.version>
     <trino.version>476</trino.version>
+    <knox.version>2.0.0</knox.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -194,15 +195,15 @@
     <!-- Test JVMs live for minutes. The optimizing compiler (C2) would take more CPU time than it saves.
          Without C2 the code cache shrinks to 48 MB, and a JVM that fills it compiles its methods again and again. -->
     <nyala.test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</nyala.test.jvm>
-    <nyala.test.argLine>-Xmx1g -Djava.net.preferIPv4Stack=true --add-opens=java.base/java.nio=ALL-UNNAMED -Dio.netty.noUnsafe=false --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow ${nyala.test.jvm} ${nyala.test.pages}</nyala.test.argLine>
+    <nyala.test.argLine>-Xmx1g -Djava.net.preferIPv4Stack=true --add-opens=java.base/java.nio=ALL-UNNAMED -Dio.netty.noUnsafe=false --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Dh2.bindAddress=127.0.0.1 -Djdk.jceks.iterationCount=10000 ${nyala.test.jvm} ${nyala.test.pages}</nyala.test.argLine>
     <!-- set by the profile "linux" -->
     <nyala.test.pages/>
     <!-- The same for the processes of sandboxes. Derby need not sync its log: no test kills the metastore. -->
     <nyala.test.sandbox.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Dderby.system.durability=test</nyala.test.sandbox.jvm>
     <!-- processes that share a module's test classes: most classes keep one core busy -->
     <nyala.test.forks>2</nyala.test.forks>
-    <!-- Tests with this tag run with -Pslow, as in CI, or if -Dtest names them. -->
-    <nyala.test.excludedTags>slow</nyala.test.excludedTags>
+    <!-- Tests with these tags run with -Pslow, or if -Dtest names them. -->
+    <nyala.test.excludedTags>slow | ci</nyala.test.excludedTags>
     <!-- set by the profile "coverage" -->
     <nyala.test.coverage/>
   </properties>

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** {@code bin/nyala beeline} as somebody at a terminal uses it, who types and reads. */
-final class BeelineProcess implements AutoCloseable {
+public final class BeelineProcess implements AutoCloseable {
   private static final long LIMIT_SECONDS = 300;
   private static final long LOOK_MILLIS = 50;
 
@@ -27,7 +27,8 @@ final class BeelineProcess implements AutoCloseable {
     this.input = process.outputWriter(StandardCharsets.UTF_8);
   }
 
-  static BeelineProcess start(Path directory, String user, String... options) throws IOException {
+  public static BeelineProcess start(Path directory, String user, String... options)
+      throws IOException {
     List<String> command = new ArrayList<>(TestSandbox.launcherCommand());
     command.addAll(
         List.of(
@@ -99,7 +100,7 @@ final class BeelineProcess implements AutoCloseable {
   }
 
   /** Ends the input, waits for the end and returns all output. */
-  String finish() throws IOException, InterruptedException {
+  public String finish() throws IOException, InterruptedException {
     input.close();
     if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
       throw new AssertionError("Beeline did not end:\n" + output());
