@@ -39,8 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Fails the calls of each changing statement, on each writable kind of table. Runs a fixed sample
  * unless the properties {@code nyala.sweep.*} say otherwise; see {@code docs/design/testing.md}.
  */
-@Tag("slow")
-@Tag("changes")
+@Tag("ci")
 final class FaultSweepTest {
   private static final int SAMPLED_SUBJECTS = 30;
   private static final int SAMPLED_FAULTS = 5;

@@ -37,8 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes columns in Hive's real metastore, which drops their constraints. */
-@Tag("slow")
-@Tag("changes")
+@Tag("ci")
 final class KeptConstraintsTest {
   private static final Path CLONE = Path.of("../..").toAbsolutePath();
   private static final String COLUMNS =

@@ -28,8 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Twenty sessions create, fill and drop partitioned tables and databases. Each session does so
  * once, and then repeats it until {@code -Dnyala.test.ddl.seconds} have passed.
  */
-@Tag("slow")
-@Tag("changes")
+@Tag("ci")
 @ExtendWith(TestSandbox.class)
 final class ConcurrentDdlTest {
   private static final int SESSIONS = 20;

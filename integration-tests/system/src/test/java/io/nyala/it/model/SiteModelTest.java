@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs histories of changing statements against the site model. */
-@Tag("slow")
-@Tag("changes")
+@Tag("ci")
 @ExtendWith(TestSandbox.class)
 class SiteModelTest implements HistoryRunner.Subject<SiteModel, SiteStep> {
   /** Whether to include races whose winner changes the later steps of a seed. */

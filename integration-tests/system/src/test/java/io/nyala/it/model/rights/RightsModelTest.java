@@ -19,8 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs histories of three tenants against the model of rights. */
-@Tag("slow")
-@Tag("changes")
+@Tag("ci")
 @ExtendWith(TestSandbox.class)
 class RightsModelTest implements HistoryRunner.Subject<RightsModel, RightsStep> {
   private final ReadWriteLock policyChanges = new ReentrantReadWriteLock();
