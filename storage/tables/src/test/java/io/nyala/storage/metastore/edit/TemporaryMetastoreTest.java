@@ -152,16 +152,16 @@ class TemporaryMetastoreTest {
       ageChosenLocations();
       storage.temporaryMetastore().removeUnusedDirectories();
       other.temporaryMetastore().removeUnusedDirectories();
-      assertThat(other.temporaryMetastore().owners())
+      assertThat(other.temporaryMetastore().ownersByWritten().get(false))
           .map(DirectoryOwner::location)
           .containsExactly(location.get());
 
       ageChosenLocations();
       other.temporaryMetastore().removeUnusedDirectories();
-      assertThat(other.temporaryMetastore().owners()).isEmpty();
+      assertThat(other.temporaryMetastore().ownersByWritten().get(false)).isEmpty();
 
       storage.temporaryMetastore().removeUnusedDirectories();
-      assertThat(other.temporaryMetastore().owners()).hasSize(1);
+      assertThat(other.temporaryMetastore().ownersByWritten().get(false)).hasSize(1);
     }
   }
 
