@@ -1,5 +1,6 @@
 package io.nyala.spi.sql;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -23,6 +24,16 @@ public final class SqlTokenizer {
 
   private static final Pattern COMMAND =
       Pattern.compile("(?i)(set|reset|(add|list|delete)\\s++(jar|file|archive)s?)\\s");
+
+  /** The readers of these statements never pass a leading comment to Hive's lexer. */
+  private static final List<String> OWN_STATEMENTS =
+      List.of(
+          "land from",
+          "fill partitions",
+          "create mask",
+          "create row filter",
+          "create or replace mask",
+          "create or replace row filter");
 
   private final String text;
   private final boolean skipsGaps;
@@ -224,10 +235,16 @@ public final class SqlTokenizer {
       depth += change;
       i += change == 0 ? 1 : 2;
       if (depth == 0) {
-        if (!isBeforeStatement || !endsInsideCommand(i)) {
+        if (!isBeforeStatement || isMarkBetweenBlanks(i)) {
           return i;
         }
-        lastAmbiguous = Math.max(lastAmbiguous, i);
+        // The comment may balance only with a wildcard in the statement after it.
+        SqlTokenizer after = new SqlTokenizer(text.substring(start, i), true, 0);
+        if (COMMAND.matcher(text).region(start + after.position(), i).lookingAt()) {
+          lastAmbiguous = Math.max(lastAmbiguous, i);
+        } else if (OWN_STATEMENTS.stream().noneMatch(after::skip)) {
+          return i;
+        }
         break;
       }
     }
@@ -240,18 +257,10 @@ public final class SqlTokenizer {
     return after;
   }
 
-  /**
-   * Returns whether the current comment balances only with a wildcard in the command after it. A
-   * closing mark between blanks is no wildcard: it ends a command that is commented out.
-   */
-  private boolean endsInsideCommand(int nestedEnd) {
-    if (nestedEnd < text.length()
-        && Character.isWhitespace(text.charAt(nestedEnd))
-        && Character.isWhitespace(text.charAt(nestedEnd - 3))) {
-      return false;
-    }
-    String comment = text.substring(start, nestedEnd);
-    int firstWord = new SqlTokenizer(comment, true, 0).position();
-    return COMMAND.matcher(comment).region(firstWord, comment.length()).lookingAt();
+  /** Such a closing mark is no wildcard: it ends a statement that is commented out. */
+  private boolean isMarkBetweenBlanks(int markEnd) {
+    return markEnd < text.length()
+        && Character.isWhitespace(text.charAt(markEnd))
+        && Character.isWhitespace(text.charAt(markEnd - 3));
   }
 }

@@ -162,7 +162,7 @@ public final class StatementParser {
 
   /** Parses one expression, for example the row filter or column mask of an access policy. */
   public SqlExpression parseExpression(String text) {
-    if (SqlTokenizer.hasAmbiguousComment(text)) {
+    if (SqlTokenizer.hasUnclosedComment(text)) {
       throw unclosedCommentError();
     }
     return withClientErrors(

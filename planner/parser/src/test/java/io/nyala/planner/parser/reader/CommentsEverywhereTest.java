@@ -149,6 +149,24 @@ class CommentsEverywhereTest {
   }
 
   @Test
+  void wildcardInOwnStatementDoesNotCloseTheCommentBeforeIt() {
+    for (String statement :
+        List.of(
+            "LAND FROM s AS INSERT INTO t SELECT '/d=*/b' FROM s",
+            "land /* c */ from s as insert into t select 1 from s -- /d=*/b",
+            "fill partitions every day from '2026-01-01' as insert overwrite table t select '*/5'",
+            "create row filter on table t to public using (a = '/d=*/b')")) {
+      assertThat(parser.parse("/* /data/*.csv */ " + statement))
+          .isEqualTo(parser.parse("/* /data/a.csv */ " + statement));
+    }
+    assertThatThrownBy(
+            () -> parser.parse("/* /* */ land from s as insert into t select '*/' /* /* */ --*/"))
+        .hasMessageContaining("a comment is not closed");
+    assertThatThrownBy(() -> parser.parseExpression("/* /* */ land from --*/ a = 1"))
+        .hasMessageContaining("a comment is not closed");
+  }
+
+  @Test
   void commandThatIsCommentedOutStaysAComment() {
     for (String text :
         List.of(
