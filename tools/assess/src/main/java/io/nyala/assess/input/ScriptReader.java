@@ -180,22 +180,7 @@ final class ScriptReader {
     if (sql.startsWith("${") || !sql.equals(place.text())) {
       sql = sql.substring(SqlText.skipBlanks(sql, 0));
     }
-    List<String> missing = variables.missingIn(sql);
-    Optional<Problem> doubt =
-        missing.stream()
-            .findFirst()
-            .map(
-                name ->
-                    new Problem(
-                        Judgment.NOT_JUDGED,
-                        "The variable ${" + name + "} has no value",
-                        "Add "
-                            + (name.startsWith("hiveconf:") ? "--hiveconf " : "--hivevar ")
-                            + name.replaceFirst("(?i)^(hiveconf|hivevar|var):", "")
-                            + "=<value>",
-                        missing.size() > 1
-                            ? "Variables without a value: " + String.join(", ", missing)
-                            : ""));
+    Optional<Problem> doubt = describeUnreplaced(variables.missingIn(sql));
     if (!sql.isEmpty()) {
       steps.add(
           new Step(
@@ -204,6 +189,31 @@ final class ScriptReader {
               Optional.empty(),
               doubt));
     }
+  }
+
+  private Optional<Problem> describeUnreplaced(List<String> names) {
+    List<String> missing = names.stream().filter(name -> !variables.hasValue(name)).toList();
+    if (missing.isEmpty()) {
+      return names.stream()
+          .findFirst()
+          .map(
+              name ->
+                  new Problem(
+                      Judgment.NOT_JUDGED,
+                      "The variable ${" + name + "} " + variables.whyNotReplaced(name),
+                      "Change the values of the statement's variables",
+                      ""));
+    }
+    String name = missing.get(0);
+    return Optional.of(
+        new Problem(
+            Judgment.NOT_JUDGED,
+            "The variable ${" + name + "} has no value",
+            "Add "
+                + (name.startsWith("hiveconf:") ? "--hiveconf " : "--hivevar ")
+                + name.replaceFirst("(?i)^(hiveconf|hivevar|var):", "")
+                + "=<value>",
+            missing.size() > 1 ? "Variables without a value: " + String.join(", ", missing) : ""));
   }
 
   private void include(Path from, Place place, String written) {

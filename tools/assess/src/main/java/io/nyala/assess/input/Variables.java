@@ -49,6 +49,17 @@ final class Variables {
     values.putIfAbsent("hivevar:" + name, value);
   }
 
+  /** A value that refers to its own variable does not count: it was set from a missing one. */
+  boolean hasValue(String name) {
+    return valueOf(name).filter(value -> !value.contains("${" + name + "}")).isPresent();
+  }
+
+  /** Explains why {@link #replaceKnown} has left a variable that has a value. */
+  String whyNotReplaced(String name) {
+    return "would make the statement too long"
+        + (valueOf(name).orElseThrow().contains("${") ? ", or is nested too deep" : "");
+  }
+
   private static String qualify(String name) {
     return name.regionMatches(true, 0, "var:", 0, 4) ? "hivevar:" + name.substring(4) : name;
   }

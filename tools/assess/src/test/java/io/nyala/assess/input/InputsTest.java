@@ -101,7 +101,10 @@ class InputsTest {
   @Test
   void textThatWouldGrowTooLongKeepsItsVariables() throws IOException {
     String script = "set hivevar:r=" + "x".repeat(20_000) + ";select " + "${r}".repeat(1_000);
-    assertThat(steps(write("a.q", script))).last().asString().endsWith("has no value]");
+    assertThat(steps(write("a.q", script)))
+        .last()
+        .asString()
+        .endsWith("[The variable ${r} would make the statement too long]");
   }
 
   @Test
