@@ -57,18 +57,16 @@ final class ChangeLog {
   static void add(
       Connection connection, String service, long version, Change change, long timeMillis)
       throws SQLException {
-    try (PreparedStatement insert =
-        connection.prepareStatement(
-            "INSERT INTO policy_change (service, service_version, change_type, policy_id,"
-                + " policy_version, time_millis) VALUES (?, ?, ?, ?, ?, ?)")) {
-      insert.setString(1, service);
-      insert.setLong(2, version);
-      insert.setInt(3, change.type());
-      insert.setLong(4, change.policyId());
-      insert.setLong(5, change.policyVersion());
-      insert.setLong(6, timeMillis);
-      insert.executeUpdate();
-    }
+    StoreQueries.update(
+        connection,
+        "INSERT INTO policy_change (service, service_version, change_type, policy_id,"
+            + " policy_version, time_millis) VALUES (?, ?, ?, ?, ?, ?)",
+        service,
+        version,
+        change.type(),
+        change.policyId(),
+        change.policyVersion(),
+        timeMillis);
   }
 
   /**
@@ -131,16 +129,12 @@ final class ChangeLog {
    */
   static long versionAt(Connection connection, String service, long timeMillis)
       throws SQLException {
-    try (PreparedStatement query =
-        connection.prepareStatement(
-            "SELECT MAX(service_version) FROM policy_change WHERE service = ? AND time_millis <="
-                + " ?")) {
-      query.setString(1, service);
-      query.setLong(2, timeMillis);
-      try (ResultSet row = query.executeQuery()) {
-        return row.next() ? row.getLong(1) : 0;
-      }
-    }
+    return StoreQueries.number(
+        connection,
+        "SELECT MAX(service_version) FROM policy_change WHERE service = ? AND time_millis <="
+            + " ?",
+        service,
+        timeMillis);
   }
 
   /**
@@ -148,11 +142,7 @@ final class ChangeLog {
    * log.
    */
   static void deleteLog(Connection connection, String service) throws SQLException {
-    try (PreparedStatement delete =
-        connection.prepareStatement("DELETE FROM policy_change WHERE service = ?")) {
-      delete.setString(1, service);
-      delete.executeUpdate();
-    }
+    StoreQueries.update(connection, "DELETE FROM policy_change WHERE service = ?", service);
   }
 
   /**
@@ -160,10 +150,7 @@ final class ChangeLog {
    * whose version is older than the remaining changes then downloads all policies.
    */
   static int deleteChangesBefore(Connection connection, long timeMillis) throws SQLException {
-    try (PreparedStatement delete =
-        connection.prepareStatement("DELETE FROM policy_change WHERE time_millis < ?")) {
-      delete.setLong(1, timeMillis);
-      return delete.executeUpdate();
-    }
+    return StoreQueries.update(
+        connection, "DELETE FROM policy_change WHERE time_millis < ?", timeMillis);
   }
 }

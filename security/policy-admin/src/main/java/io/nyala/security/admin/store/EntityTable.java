@@ -2,10 +2,7 @@ package io.nyala.security.admin.store;
 
 import io.nyala.security.ranger.policy.PolicyJson;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -56,59 +53,40 @@ record EntityTable<T extends RangerBaseModelObject>(
   }
 
   void insert(Connection connection, T object) throws SQLException {
-    try (PreparedStatement insert =
-        connection.prepareStatement(
-            "INSERT INTO entity (service, name, guid, signature, json, kind, id) VALUES (?, ?, ?, ?, ?, ?, ?)")) {
-      bindColumns(insert, object);
-      insert.executeUpdate();
-    }
+    StoreQueries.update(
+        connection,
+        "INSERT INTO entity (service, name, guid, signature, json, kind, id) VALUES (?, ?, ?, ?, ?, ?, ?)",
+        columnsOf(object));
   }
 
   void update(Connection connection, T object) throws SQLException {
-    try (PreparedStatement update =
-        connection.prepareStatement(
-            "UPDATE entity SET service = ?, name = ?, guid = ?, signature = ?, json = ? WHERE"
-                + " kind = ? AND id ="
-                + " ?")) {
-      bindColumns(update, object);
-      update.executeUpdate();
-    }
+    StoreQueries.update(
+        connection,
+        "UPDATE entity SET service = ?, name = ?, guid = ?, signature = ?, json = ? WHERE kind = ? AND id = ?",
+        columnsOf(object));
   }
 
   void delete(Connection connection, long id) throws SQLException {
-    try (PreparedStatement delete =
-        connection.prepareStatement("DELETE FROM entity WHERE kind = ? AND id = ?")) {
-      delete.setString(1, kind);
-      delete.setLong(2, id);
-      delete.executeUpdate();
-    }
+    StoreQueries.update(connection, "DELETE FROM entity WHERE kind = ? AND id = ?", kind, id);
   }
 
-  private void bindColumns(PreparedStatement statement, T object) throws SQLException {
-    statement.setString(1, serviceOf.apply(object));
-    statement.setString(2, nameOf.apply(object));
-    statement.setString(3, object.getGuid());
-    statement.setString(4, signatureOf.apply(object));
-    statement.setString(5, toJson(object));
-    statement.setString(6, kind);
-    statement.setLong(7, object.getId());
+  private Object[] columnsOf(T object) {
+    return new Object[] {
+      serviceOf.apply(object),
+      nameOf.apply(object),
+      object.getGuid(),
+      signatureOf.apply(object),
+      toJson(object),
+      kind,
+      object.getId()
+    };
   }
 
   private List<T> query(Connection connection, String where, Object... parameters)
       throws SQLException {
-    try (PreparedStatement query =
-        connection.prepareStatement("SELECT json FROM entity WHERE " + where + " ORDER BY id")) {
-      for (int i = 0; i < parameters.length; i++) {
-        query.setObject(i + 1, parameters[i]);
-      }
-      List<T> found = new ArrayList<>();
-      try (ResultSet rows = query.executeQuery()) {
-        while (rows.next()) {
-          found.add(PolicyJson.read(rows.getString(1), type));
-        }
-      }
-      return found;
-    }
+    String sql = "SELECT json FROM entity WHERE " + where + " ORDER BY id";
+    return StoreQueries.list(
+        connection, sql, row -> PolicyJson.read(row.getString(1), type), parameters);
   }
 
   private static <E> Optional<E> first(List<E> found) {

@@ -5,8 +5,6 @@ import io.nyala.spi.error.NyalaException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -154,29 +152,17 @@ final class PolicyTransactions {
    * until the transaction commits.
    */
   static long incrementCounter(Connection connection, String counter) throws SQLException {
-    try (PreparedStatement update =
-        connection.prepareStatement(
-            "UPDATE counter SET last_value = last_value + 1 WHERE name = ?")) {
-      update.setString(1, counter);
-      if (update.executeUpdate() == 0) {
-        try (PreparedStatement insert =
-            connection.prepareStatement("INSERT INTO counter (name, last_value) VALUES (?, 1)")) {
-          insert.setString(1, counter);
-          insert.executeUpdate();
-        }
-      }
+    String increment = "UPDATE counter SET last_value = last_value + 1 WHERE name = ?";
+    if (StoreQueries.update(connection, increment, counter) == 0) {
+      StoreQueries.update(
+          connection, "INSERT INTO counter (name, last_value) VALUES (?, 1)", counter);
     }
     return counterValue(connection, counter);
   }
 
   /** Returns the last value of a counter; 0 if it was never used. */
   static long counterValue(Connection connection, String counter) throws SQLException {
-    try (PreparedStatement query =
-        connection.prepareStatement("SELECT last_value FROM counter WHERE name = ?")) {
-      query.setString(1, counter);
-      try (ResultSet row = query.executeQuery()) {
-        return row.next() ? row.getLong(1) : 0;
-      }
-    }
+    return StoreQueries.number(
+        connection, "SELECT last_value FROM counter WHERE name = ?", counter);
   }
 }

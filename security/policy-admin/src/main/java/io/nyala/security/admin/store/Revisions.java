@@ -1,10 +1,7 @@
 package io.nyala.security.admin.store;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -18,19 +15,17 @@ final class Revisions {
   private Revisions() {}
 
   static void add(Connection connection, Revision revision) throws SQLException {
-    try (PreparedStatement insert =
-        connection.prepareStatement(
-            "INSERT INTO revision (" + COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?)")) {
-      insert.setString(1, revision.kind());
-      insert.setLong(2, revision.id());
-      insert.setLong(3, revision.version());
-      insert.setString(4, revision.service());
-      insert.setString(5, revision.action().storedName());
-      insert.setString(6, revision.author());
-      insert.setLong(7, revision.timeMillis());
-      insert.setString(8, revision.json());
-      insert.executeUpdate();
-    }
+    StoreQueries.update(
+        connection,
+        "INSERT INTO revision (" + COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+        revision.kind(),
+        revision.id(),
+        revision.version(),
+        revision.service(),
+        revision.action().storedName(),
+        revision.author(),
+        revision.timeMillis(),
+        revision.json());
   }
 
   /** Returns all revisions of one object, the oldest first. */
@@ -64,11 +59,7 @@ final class Revisions {
 
   /** Returns the number of stored revisions. */
   static long count(Connection connection) throws SQLException {
-    try (PreparedStatement query = connection.prepareStatement("SELECT COUNT(*) FROM revision");
-        ResultSet row = query.executeQuery()) {
-      row.next();
-      return row.getLong(1);
-    }
+    return StoreQueries.number(connection, "SELECT COUNT(*) FROM revision");
   }
 
   /**
@@ -78,40 +69,30 @@ final class Revisions {
    * @return number of deleted revisions
    */
   static int deleteObsoleteBefore(Connection connection, long timeMillis) throws SQLException {
-    try (PreparedStatement delete =
-        connection.prepareStatement(
-            "DELETE FROM revision WHERE time_millis < ? AND (action = 'delete' OR EXISTS (SELECT 1"
-                + " FROM revision later WHERE later.kind = revision.kind AND later.id = revision.id"
-                + " AND later.version > revision.version AND later.time_millis < ?))")) {
-      delete.setLong(1, timeMillis);
-      delete.setLong(2, timeMillis);
-      return delete.executeUpdate();
-    }
+    return StoreQueries.update(
+        connection,
+        "DELETE FROM revision WHERE time_millis < ? AND (action = 'delete' OR EXISTS (SELECT 1"
+            + " FROM revision later WHERE later.kind = revision.kind AND later.id = revision.id"
+            + " AND later.version > revision.version AND later.time_millis < ?))",
+        timeMillis,
+        timeMillis);
   }
 
   private static List<Revision> query(Connection connection, String where, Object... parameters)
       throws SQLException {
-    try (PreparedStatement query =
-        connection.prepareStatement("SELECT " + COLUMNS + " FROM revision WHERE " + where)) {
-      for (int i = 0; i < parameters.length; i++) {
-        query.setObject(i + 1, parameters[i]);
-      }
-      List<Revision> found = new ArrayList<>();
-      try (ResultSet rows = query.executeQuery()) {
-        while (rows.next()) {
-          found.add(
-              new Revision(
-                  rows.getString(1),
-                  rows.getLong(2),
-                  rows.getLong(3),
-                  rows.getString(4),
-                  Revision.Action.fromStoredName(rows.getString(5)),
-                  rows.getString(6),
-                  rows.getLong(7),
-                  rows.getString(8)));
-        }
-      }
-      return found;
-    }
+    return StoreQueries.list(
+        connection,
+        "SELECT " + COLUMNS + " FROM revision WHERE " + where,
+        row ->
+            new Revision(
+                row.getString(1),
+                row.getLong(2),
+                row.getLong(3),
+                row.getString(4),
+                Revision.Action.fromStoredName(row.getString(5)),
+                row.getString(6),
+                row.getLong(7),
+                row.getString(8)),
+        parameters);
   }
 }

@@ -125,19 +125,10 @@ final class Schema {
     } catch (JsonProcessingException e) {
       throw new SQLException("The stored " + kind + " " + id + " cannot be parsed as JSON", e);
     }
-    try (PreparedStatement setSignature =
-            connection.prepareStatement(
-                "UPDATE entity SET signature = ? WHERE kind = ? AND id = ?");
-        PreparedStatement deleteRevisions =
-            connection.prepareStatement("DELETE FROM revision WHERE kind = ? AND id = ?")) {
-      setSignature.setString(1, object.path("resourceSignature").asText(""));
-      setSignature.setString(2, kind);
-      setSignature.setLong(3, id);
-      setSignature.executeUpdate();
-      deleteRevisions.setString(1, kind);
-      deleteRevisions.setLong(2, id);
-      deleteRevisions.executeUpdate();
-    }
+    String signature = object.path("resourceSignature").asText("");
+    String where = " WHERE kind = ? AND id = ?";
+    StoreQueries.update(connection, "UPDATE entity SET signature = ?" + where, signature, kind, id);
+    StoreQueries.update(connection, "DELETE FROM revision" + where, kind, id);
     Revisions.add(
         connection,
         new Revision(
