@@ -1,7 +1,6 @@
 package io.nyala.benchmarks.fetch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
 import io.nyala.benchmarks.fetch.RowFetchMeasurement.Result;
 import io.nyala.benchmarks.figures.FigureRow;
@@ -12,9 +11,9 @@ import io.nyala.benchmarks.sidebyside.RoundLimit;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.TicketCaches;
+import io.nyala.spi.process.BundledFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.Writer;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
@@ -150,8 +149,6 @@ record PandasMeasurement(Sandbox sandbox, List<Long> serverProcesses, Duration d
   }
 
   private static String script() throws IOException {
-    try (InputStream in = PandasMeasurement.class.getResourceAsStream("pandas_client.py")) {
-      return new String(requireNonNull(in).readAllBytes(), UTF_8);
-    }
+    return BundledFiles.readText(PandasMeasurement.class, "pandas_client.py");
   }
 }

@@ -1,7 +1,7 @@
 package io.nyala.benchmarks.machine;
 
+import io.nyala.spi.config.PropertyFiles;
 import java.io.IOException;
-import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,14 +46,7 @@ public final class Jdks {
 
   /** Reads the major version from the file {@code release} of a JDK; 0 if there is no such file. */
   public static int majorVersion(Path home) throws IOException {
-    Path release = home.resolve("release");
-    if (Files.notExists(release)) {
-      return 0;
-    }
-    Properties properties = new Properties();
-    try (Reader reader = Files.newBufferedReader(release)) {
-      properties.load(reader);
-    }
+    Properties properties = PropertyFiles.readIfExists(home.resolve("release"));
     String version = properties.getProperty("JAVA_VERSION", "\"0\"").replace("\"", "");
     String first = version.split("[.+-]")[0];
     return first.matches("[0-9]+") ? Integer.parseInt(first) : 0;

@@ -3,8 +3,9 @@ package io.nyala.benchmarks.sidebyside;
 import io.nyala.benchmarks.peer.QueryLoop;
 import io.nyala.benchmarks.suite.FileSuite;
 import io.nyala.benchmarks.suite.Suite;
+import io.nyala.spi.process.BundledFiles;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.StringReader;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -27,14 +28,8 @@ public record BenchmarkSettings(
 
   public static Properties readVersions() throws IOException {
     Properties versions = new Properties();
-    try (InputStream in =
-        BenchmarkSettings.class.getResourceAsStream("/io/nyala/benchmarks/versions.properties")) {
-      if (in == null) {
-        throw new IOException(
-            "versions.properties is missing from the benchmarks jar. Rebuild the jar");
-      }
-      versions.load(in);
-    }
+    String name = "/io/nyala/benchmarks/versions.properties";
+    versions.load(new StringReader(BundledFiles.readText(BenchmarkSettings.class, name)));
     return versions;
   }
 

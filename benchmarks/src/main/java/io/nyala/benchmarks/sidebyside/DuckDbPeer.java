@@ -14,18 +14,16 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs DuckDB as one of the engines (peers) that the benchmark compares. DuckDB reads either its
  * native tables or Parquet (zstd) files that it wrote itself.
  */
-public final class DuckDbPeer implements PeerEngine {
+public final class DuckDbPeer extends ProcessPeer {
   static final String NAME = "DuckDB";
 
   private final BenchmarkSettings settings;
   private final boolean usesNativeTables;
-  private @Nullable PeerProcess process;
 
   public DuckDbPeer(BenchmarkSettings settings, boolean usesNativeTables) {
     this.settings = settings;
@@ -100,29 +98,5 @@ public final class DuckDbPeer implements PeerEngine {
       }
     }
     Files.move(temporaryFile, database, StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  @Override
-  public long run(BenchmarkQuery query, @Nullable Path resultFile) throws IOException {
-    return requireStarted().run(query.file(), resultFile);
-  }
-
-  @Override
-  public List<Long> processIds() {
-    return List.of(requireStarted().pid());
-  }
-
-  private PeerProcess requireStarted() {
-    if (process == null) {
-      throw new IllegalStateException(name() + " has not been started; call start() first");
-    }
-    return process;
-  }
-
-  @Override
-  public void close() throws IOException {
-    if (process != null) {
-      process.close();
-    }
   }
 }

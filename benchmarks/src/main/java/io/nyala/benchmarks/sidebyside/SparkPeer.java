@@ -9,14 +9,13 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs Spark in a single process ({@code local[threads]}) over the ORC files that Nyala wrote.
  * Spark's jars are downloaded with Maven and kept in the work directory. {@code SparkProcess.java}
  * is compiled against these jars when Spark is started.
  */
-final class SparkPeer implements PeerEngine {
+final class SparkPeer extends ProcessPeer {
   /**
    * The JDK packages that must be opened to Spark with {@code --add-opens}. Spark's own launcher
    * opens the same packages.
@@ -39,7 +38,6 @@ final class SparkPeer implements PeerEngine {
           "java.base/sun.util.calendar");
 
   private final BenchmarkSettings settings;
-  private @Nullable PeerProcess process;
 
   SparkPeer(BenchmarkSettings settings) {
     this.settings = settings;
@@ -120,29 +118,5 @@ final class SparkPeer implements PeerEngine {
       }
     }
     return Files.move(temporaryDirectory, jarDirectory, StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  @Override
-  public long run(BenchmarkQuery query, @Nullable Path resultFile) throws IOException {
-    return requireStarted().run(query.file(), resultFile);
-  }
-
-  @Override
-  public List<Long> processIds() {
-    return List.of(requireStarted().pid());
-  }
-
-  private PeerProcess requireStarted() {
-    if (process == null) {
-      throw new IllegalStateException("Spark has not been started; call start() first");
-    }
-    return process;
-  }
-
-  @Override
-  public void close() throws IOException {
-    if (process != null) {
-      process.close();
-    }
   }
 }

@@ -1,9 +1,7 @@
 package io.nyala.benchmarks.suite;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.nyala.spi.process.BundledFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -63,11 +61,6 @@ public final class SuiteFiles {
   }
 
   static String readResource(String name) throws IOException {
-    try (InputStream in = SuiteFiles.class.getResourceAsStream(name)) {
-      if (in == null) {
-        throw new IOException(name + " is missing from the benchmarks jar. Rebuild the jar");
-      }
-      return new String(in.readAllBytes(), UTF_8).strip();
-    }
+    return BundledFiles.readText(SuiteFiles.class, name).strip();
   }
 }

@@ -147,7 +147,8 @@ class LiveMetastoreTest {
             overwrite,
             new StatisticsSpec(true, 0, false),
             Optional.empty(),
-            KindDetails.PLAIN);
+            KindDetails.PLAIN,
+            Map.of());
     TestMemory memory = new TestMemory(1 << 30);
     BatchSink sink =
         new HdfsBatchSinkFactory(hadoop, config(), Runnable::run)
@@ -265,7 +266,8 @@ class LiveMetastoreTest {
                 OptionalLong.of(0),
                 OptionalDouble.empty(),
                 Optional.of(1L),
-                Optional.of(9L)));
+                Optional.of(9L),
+                Optional.empty()));
     var both = snapshot.statistics(table, partitions, List.of("id", "origin"));
     assertThat(both.columns().get("origin").nulls()).hasValue(1);
     assertThat(both.columns().get("origin").distinctValues()).hasValue(3);

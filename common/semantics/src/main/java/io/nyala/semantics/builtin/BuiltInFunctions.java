@@ -1,7 +1,10 @@
 package io.nyala.semantics.builtin;
 
+import io.nyala.semantics.function.FunctionProperties;
 import io.nyala.semantics.function.FunctionRegistry;
 import io.nyala.semantics.function.FunctionTable;
+import io.nyala.spi.expression.Expression;
+import java.util.stream.Stream;
 
 /** Holds the registry of the built-in SQL functions, which are available in every session. */
 public final class BuiltInFunctions {
@@ -38,5 +41,12 @@ public final class BuiltInFunctions {
     ImpalaDateFunctions.addTo(table);
     ImpalaForms.addTo(table);
     return table.build();
+  }
+
+  /** Returns the properties of each function that an expression calls. */
+  public static Stream<FunctionProperties> calledIn(Expression expression) {
+    return expression
+        .find(Expression.Call.class)
+        .map(call -> registry().get(call.name()).properties());
   }
 }

@@ -114,11 +114,6 @@ final class ColumnKernelEvaluator implements ExpressionEvaluator {
     return fitsIfCopied ? shared : null;
   }
 
-  @Override
-  public int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
-    return selectTrueRows(project(batch, rows, count), rows, count, selectedRows);
-  }
-
   /**
    * Writes the positions of the rows whose result is true to {@code selectedRows}, and returns the
    * number of these rows. Position i of the BOOLEAN vector {@code result} holds the result for

@@ -34,10 +34,4 @@ record ColumnOrLiteralEvaluator(Expression expression) implements ExpressionEval
     }
     return rows == null ? column : Selection.selectRowsLazily(column, rows);
   }
-
-  @Override
-  public int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
-    return ColumnKernelEvaluator.selectTrueRows(
-        project(batch, rows, count), rows, count, selectedRows);
-  }
 }

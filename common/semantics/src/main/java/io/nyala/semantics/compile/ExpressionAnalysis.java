@@ -11,10 +11,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /**
  * Analyses expressions before code is generated, and transforms them into forms that can be
@@ -49,31 +47,7 @@ final class ExpressionAnalysis {
 
   /** Returns the indexes of the columns that an expression reads, in ascending order. */
   static SortedSet<Integer> referencedColumns(Expression expression) {
-    SortedSet<Integer> result = new TreeSet<>();
-    collectColumns(expression, result);
-    return result;
-  }
-
-  private static void collectColumns(Expression expression, Set<Integer> columns) {
-    if (expression instanceof Expression.ColumnReference column) {
-      columns.add(column.index());
-    }
-    for (Expression child : expression.children()) {
-      collectColumns(child, columns);
-    }
-  }
-
-  private static boolean allFunctionsMatch(Expression node, Predicate<FunctionProperties> test) {
-    if (node instanceof Expression.Call call
-        && !test.test(BuiltInFunctions.registry().get(call.name()).properties())) {
-      return false;
-    }
-    for (Expression child : node.children()) {
-      if (!allFunctionsMatch(child, test)) {
-        return false;
-      }
-    }
-    return true;
+    return new TreeSet<>(expression.columnIndexes().toList());
   }
 
   /**
@@ -82,20 +56,15 @@ final class ExpressionAnalysis {
    * string if no call has an origin.
    */
   static String findOrigin(Expression node) {
-    if (node instanceof Expression.Call call && !call.origin().isEmpty()) {
-      return call.origin();
-    }
-    for (Expression child : node.children()) {
-      String origin = findOrigin(child);
-      if (!origin.isEmpty()) {
-        return origin;
-      }
-    }
-    return "";
+    return node.find(Expression.Call.class)
+        .map(Expression.Call::origin)
+        .filter(origin -> !origin.isEmpty())
+        .findFirst()
+        .orElse("");
   }
 
   static boolean isDeterministic(Expression expression) {
-    return allFunctionsMatch(expression, FunctionProperties::deterministic);
+    return BuiltInFunctions.calledIn(expression).allMatch(FunctionProperties::deterministic);
   }
 
   /**
@@ -103,7 +72,7 @@ final class ExpressionAnalysis {
    * nothing about their arguments.
    */
   static boolean isLeakproof(Expression expression) {
-    return allFunctionsMatch(expression, FunctionProperties::leakproof);
+    return BuiltInFunctions.calledIn(expression).allMatch(FunctionProperties::leakproof);
   }
 
   /**
@@ -135,14 +104,7 @@ final class ExpressionAnalysis {
    * small. In addition, constant expressions in IN lists are replaced by literals.
    */
   static Expression prepareForCompilation(Expression node) {
-    List<Expression> children = new ArrayList<>();
-    boolean changed = false;
-    for (Expression child : node.children()) {
-      Expression preparedChild = prepareForCompilation(child);
-      children.add(preparedChild);
-      changed |= preparedChild != child;
-    }
-    Expression result = changed ? ConstantFolder.withChildren(node, children) : node;
+    Expression result = ConstantFolder.rewriteChildren(node, child -> prepareForCompilation(child));
     if (result instanceof Special special) {
       return switch (special.form()) {
         case AND, OR, COALESCE -> splitLongOperandList(special);

@@ -18,5 +18,8 @@ interface ExpressionEvaluator {
    *     as {@code rows}
    * @return the number of rows found
    */
-  int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows);
+  default int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
+    return ColumnKernelEvaluator.selectTrueRows(
+        project(batch, rows, count), rows, count, selectedRows);
+  }
 }

@@ -127,10 +127,7 @@ final class ExpressionStager {
       parts.add(createEvaluator(node));
       return new Expression.ColumnReference(inputColumnCount + parts.size() - 1, node.type());
     }
-    List<Expression> children = new ArrayList<>();
-    for (Expression child : node.children()) {
-      children.add(extractColumnarParts(child, inputColumnCount, parts));
-    }
-    return ConstantFolder.withChildren(node, children);
+    return ConstantFolder.rewriteChildren(
+        node, child -> extractColumnarParts(child, inputColumnCount, parts));
   }
 }

@@ -23,10 +23,4 @@ final class InterpretedEvaluator implements ExpressionEvaluator {
   public Vector project(VectorBatch batch, int[] rows, int count) {
     return interpreter.evaluate(Selection.selectRowsLazily(batch, rows, count));
   }
-
-  @Override
-  public int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
-    return ColumnKernelEvaluator.selectTrueRows(
-        project(batch, rows, count), rows, count, selectedRows);
-  }
 }

@@ -98,11 +98,5 @@ final class SharedColumnCalls {
       result = null;
       batchOfResult = null;
     }
-
-    @Override
-    public int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
-      return ColumnKernelEvaluator.selectTrueRows(
-          project(batch, rows, count), rows, count, selectedRows);
-    }
   }
 }

@@ -234,12 +234,8 @@ final class SharedJsonPaths implements BatchProcessor {
       columnsByPath.putIfAbsent(node.children().get(1), columnCount + columnsByPath.size());
       return new Expression.ColumnReference(columnsByPath.get(node.children().get(1)), node.type());
     }
-    int before = callCount[0];
-    List<Expression> children = new ArrayList<>();
-    for (Expression child : node.children()) {
-      children.add(replaceCalls(child, source, columnsByPath, callCount));
-    }
-    return callCount[0] == before ? node : ConstantFolder.withChildren(node, children);
+    return ConstantFolder.rewriteChildren(
+        node, child -> replaceCalls(child, source, columnsByPath, callCount));
   }
 
   @Override

@@ -220,11 +220,7 @@ final class SourceGenerator {
   }
 
   static int countNodes(Expression expression) {
-    int size = 1;
-    for (Expression child : expression.children()) {
-      size += countNodes(child);
-    }
-    return size;
+    return (int) expression.find(Expression.class).count();
   }
 
   /** Generates code for a whole expression and returns its value. */

@@ -17,69 +17,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * The definition of one SQL function in the {@link FunctionRegistry}, including all its overloads.
  * Immutable.
+ *
+ * @param properties decide how the planner may optimize calls of the function
+ * @param kernelRule chooses the row-by-row implementation; null if the function has none
+ * @param columnKernelFactory creates the implementation that processes whole columns; null if the
+ *     function has none
+ * @param rewrite replaces calls of the function by an equivalent expression; null if calls are kept
+ * @param isExtension whether Hive leaves this name free, so that a site may have a permanent
+ *     function with it. That function then takes precedence
  */
-public final class FunctionDefinition {
-  private final String name;
-  private final FunctionKind kind;
-  private final FunctionDocumentation documentation;
-  private final FunctionProperties properties;
-  private final SignatureRuleWithConstants signatureRule;
-
-  /** Chooses the row-by-row implementation; null if the function has none. */
-  private final @Nullable KernelRule kernelRule;
-
-  /** Creates the implementation that processes whole columns; null if the function has none. */
-  private final @Nullable Supplier<ColumnKernel> columnKernelFactory;
-
-  /** Replaces calls of the function by an equivalent expression; null if calls are kept. */
-  private final @Nullable CallRewrite rewrite;
-
-  private final boolean isExtension;
-
-  FunctionDefinition(
-      String name,
-      FunctionKind kind,
-      FunctionDocumentation documentation,
-      FunctionProperties properties,
-      SignatureRuleWithConstants signatureRule,
-      @Nullable KernelRule kernelRule,
-      @Nullable Supplier<ColumnKernel> columnKernelFactory,
-      @Nullable CallRewrite rewrite,
-      boolean isExtension) {
-    this.name = requireNonNull(name);
-    this.kind = requireNonNull(kind);
-    this.documentation = requireNonNull(documentation);
-    this.properties = requireNonNull(properties);
-    this.signatureRule = requireNonNull(signatureRule);
-    this.kernelRule = kernelRule;
-    this.columnKernelFactory = columnKernelFactory;
-    this.rewrite = rewrite;
-    this.isExtension = isExtension;
-  }
-
-  public String name() {
-    return name;
-  }
-
-  public FunctionKind kind() {
-    return kind;
-  }
-
-  /**
-   * Returns whether Hive leaves this name free, so that a site may have a permanent function with
-   * it. That function then takes precedence.
-   */
-  public boolean isExtension() {
-    return isExtension;
-  }
-
-  public FunctionDocumentation documentation() {
-    return documentation;
-  }
-
-  /** Returns the properties that decide how the planner may optimize calls of the function. */
-  public FunctionProperties properties() {
-    return properties;
+public record FunctionDefinition(
+    String name,
+    FunctionKind kind,
+    FunctionDocumentation documentation,
+    FunctionProperties properties,
+    SignatureRuleWithConstants signatureRule,
+    @Nullable KernelRule kernelRule,
+    @Nullable Supplier<ColumnKernel> columnKernelFactory,
+    @Nullable CallRewrite rewrite,
+    boolean isExtension) {
+  public FunctionDefinition {
+    requireNonNull(name);
+    requireNonNull(kind);
+    requireNonNull(documentation);
+    requireNonNull(properties);
+    requireNonNull(signatureRule);
   }
 
   /**

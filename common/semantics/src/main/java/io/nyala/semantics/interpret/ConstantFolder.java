@@ -19,6 +19,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Folds constants: evaluates constant expressions with the interpreter and replaces them by
@@ -195,5 +196,17 @@ public final class ConstantFolder {
       return new Expression.Special(special.form(), special.type(), children);
     }
     return node;
+  }
+
+  /** Applies a function to each child of a node. Returns the node itself if no child changes. */
+  public static Expression rewriteChildren(Expression node, UnaryOperator<Expression> rewrite) {
+    List<Expression> children = new ArrayList<>();
+    boolean changed = false;
+    for (Expression child : node.children()) {
+      Expression rewritten = rewrite.apply(child);
+      children.add(rewritten);
+      changed |= rewritten != child;
+    }
+    return changed ? withChildren(node, children) : node;
   }
 }

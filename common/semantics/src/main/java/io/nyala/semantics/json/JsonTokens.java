@@ -60,7 +60,8 @@ public final class JsonTokens {
     return (word & 0xff_ffff_ffffL) == FALSE && end - from >= 5 ? from + 5 : INVALID;
   }
 
-  private static int numberEnd(byte[] data, int from, int end) {
+  /** Returns the position after the number that starts at {@code from}, or {@link #INVALID}. */
+  public static int numberEnd(byte[] data, int from, int end) {
     int first = data[from] == '-' ? from + 1 : from;
     int at = digitsEnd(data, first, end);
     if (at == first || data[first] == '0' && at > first + 1) {
@@ -77,7 +78,8 @@ public final class JsonTokens {
     return at == first ? INVALID : at;
   }
 
-  private static int digitsEnd(byte[] data, int from, int end) {
+  /** Returns the position after the digits that start at {@code from}. */
+  public static int digitsEnd(byte[] data, int from, int end) {
     int at = from;
     while (at < end && (char) (data[at] - '0') <= 9) {
       at++;

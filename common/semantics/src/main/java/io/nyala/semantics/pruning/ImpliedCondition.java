@@ -1,7 +1,6 @@
 package io.nyala.semantics.pruning;
 
 import io.nyala.spi.expression.Expression;
-import io.nyala.spi.expression.Expression.ColumnReference;
 import io.nyala.spi.expression.Expression.Form;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.expression.Expression.Special;
@@ -81,9 +80,7 @@ final class ImpliedCondition {
   }
 
   private boolean isKnown(Expression expression) {
-    return expression instanceof ColumnReference column
-        ? knownColumns.contains(column.index())
-        : expression.children().stream().allMatch(this::isKnown);
+    return expression.columnIndexes().allMatch(knownColumns::contains);
   }
 
   private static Expression and(List<Expression> operands) {

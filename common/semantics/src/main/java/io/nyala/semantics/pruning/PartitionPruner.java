@@ -2,11 +2,11 @@ package io.nyala.semantics.pruning;
 
 import io.nyala.semantics.EvaluationContext;
 import io.nyala.semantics.builtin.BuiltInFunctions;
+import io.nyala.semantics.function.FunctionProperties;
 import io.nyala.semantics.interpret.ConstantFolder;
 import io.nyala.semantics.interpret.Interpreter;
 import io.nyala.semantics.vector.Literals;
 import io.nyala.spi.expression.Expression;
-import io.nyala.spi.expression.Expression.Call;
 import io.nyala.spi.expression.Expression.ColumnReference;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.session.CancellationToken;
@@ -166,32 +166,17 @@ public final class PartitionPruner {
       Expression expression, Function<ColumnReference, Expression> replacement) {
     return expression instanceof ColumnReference column
         ? replacement.apply(column)
-        : ConstantFolder.withChildren(
-            expression,
-            expression.children().stream()
-                .map(child -> replaceColumns(child, replacement))
-                .toList());
+        : ConstantFolder.rewriteChildren(expression, child -> replaceColumns(child, replacement));
   }
 
   /** Returns whether an expression calls only deterministic functions. */
   public static boolean isDeterministic(Expression expression) {
-    return (!(expression instanceof Call call)
-            || BuiltInFunctions.registry().get(call.name()).properties().deterministic())
-        && expression.children().stream().allMatch(PartitionPruner::isDeterministic);
+    return BuiltInFunctions.calledIn(expression).allMatch(FunctionProperties::deterministic);
   }
 
   /** Returns the indexes of the columns that an expression reads. */
   public static Set<Integer> columnsOf(Expression expression) {
-    Set<Integer> found = new LinkedHashSet<>();
-    collectColumns(expression, found);
-    return found;
-  }
-
-  private static void collectColumns(Expression expression, Set<Integer> found) {
-    if (expression instanceof ColumnReference column) {
-      found.add(column.index());
-    }
-    expression.children().forEach(child -> collectColumns(child, found));
+    return new LinkedHashSet<>(expression.columnIndexes().toList());
   }
 
   /**
@@ -199,8 +184,6 @@ public final class PartitionPruner {
    * query. Other queries must not reuse the partitions that such an expression has selected.
    */
   public static boolean dependsOnQuery(Expression expression) {
-    return (expression instanceof Call call
-            && BuiltInFunctions.registry().get(call.name()).properties().stablePerQuery())
-        || expression.children().stream().anyMatch(PartitionPruner::dependsOnQuery);
+    return BuiltInFunctions.calledIn(expression).anyMatch(FunctionProperties::stablePerQuery);
   }
 }

@@ -26,15 +26,6 @@ public record ColumnStatistics(
           OptionalLong.empty(),
           OptionalDouble.empty(),
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
-
-  /** Creates statistics without a histogram. */
-  public ColumnStatistics(
-      OptionalLong distinctValues,
-      OptionalLong nulls,
-      OptionalDouble averageLength,
-      Optional<Object> low,
-      Optional<Object> high) {
-    this(distinctValues, nulls, averageLength, low, high, Optional.empty());
-  }
 }

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The keys and values of one site file, such as {@code nyala-site.xml}. Immutable. */
 public final class SiteConfiguration {
@@ -132,5 +133,10 @@ public final class SiteConfiguration {
   /** Returns all keys and values that the file sets, sorted by key. */
   public Map<String, String> asMap() {
     return new TreeMap<>(values);
+  }
+
+  /** Returns the entries of a comma-separated value, stripped and without the empty ones. */
+  public List<String> getList(ConfigKey<String> key) {
+    return Stream.of(get(key).split(",", -1)).map(String::strip).filter(e -> !e.isEmpty()).toList();
   }
 }

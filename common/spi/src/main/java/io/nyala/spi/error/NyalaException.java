@@ -2,6 +2,9 @@ package io.nyala.spi.error;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The exception that carries errors across modules to the client. The message states what failed,
  * which object is affected, and what to do. The message must contain only information that the user
@@ -73,5 +76,10 @@ public final class NyalaException extends RuntimeException {
 
   public ErrorCode code() {
     return code;
+  }
+
+  /** Returns a failure and its causes, from the outside in; nothing for null. */
+  public static Stream<Throwable> causalChain(@Nullable Throwable failure) {
+    return Stream.iterate(failure, cause -> cause != null, Throwable::getCause);
   }
 }

@@ -3,6 +3,8 @@ package io.nyala.spi.expression;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,25 @@ public sealed interface Expression {
   DataType type();
 
   List<Expression> children();
+
+  /** Returns the index of each column reference, from left to right. */
+  default Stream<Integer> columnIndexes() {
+    return find(ColumnReference.class).map(ColumnReference::index);
+  }
+
+  /** Returns the nodes of one class, in pre-order. */
+  default <T extends Expression> Stream<T> find(Class<T> kind) {
+    Stream.Builder<Expression> nodes = Stream.builder();
+    visit(nodes);
+    return nodes.build().filter(kind::isInstance).map(kind::cast);
+  }
+
+  private void visit(Consumer<Expression> visitor) {
+    visitor.accept(this);
+    for (Expression child : children()) {
+      child.visit(visitor);
+    }
+  }
 
   /** The value of column {@code index} of the input. */
   record ColumnReference(int index, DataType type) implements Expression {

@@ -145,9 +145,7 @@ public final class InjectedFaults implements FaultPoints {
         cancellation.check();
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(
-          ErrorCode.CANCELED, "The thread was interrupted during an injected fault.", e);
+      throw NyalaException.interrupted("The thread was interrupted during an injected fault.", e);
     } finally {
       registration.close();
     }

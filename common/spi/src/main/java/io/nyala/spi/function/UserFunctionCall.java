@@ -42,14 +42,4 @@ public record UserFunctionCall(
       }
     }
   }
-
-  /** Creates a call from the user's own statement, as opposed to one from a view or policy. */
-  public UserFunctionCall(
-      UserFunction function,
-      UserFunctionKind kind,
-      List<Expression> arguments,
-      OptionalInt condition,
-      DataType type) {
-    this(function, kind, arguments, condition, type, "");
-  }
 }

@@ -34,15 +34,4 @@ public record AggregateCall(
     arguments = List.copyOf(arguments);
     argumentTypes = List.copyOf(argumentTypes);
   }
-
-  /** Creates a call from the user's own statement, as opposed to one from a view or policy. */
-  public AggregateCall(
-      String function,
-      List<Integer> arguments,
-      List<DataType> argumentTypes,
-      boolean distinct,
-      OptionalInt filter,
-      DataType type) {
-    this(function, arguments, argumentTypes, distinct, filter, type, "");
-  }
 }

@@ -35,25 +35,4 @@ public record WindowCall(
     arguments = List.copyOf(arguments);
     argumentTypes = List.copyOf(argumentTypes);
   }
-
-  /** Creates a call without DISTINCT from the user's own statement. */
-  public WindowCall(
-      String function,
-      List<Integer> arguments,
-      List<DataType> argumentTypes,
-      long offsetOrBucketCount,
-      boolean ignoreNulls,
-      WindowFrame frame,
-      DataType type) {
-    this(
-        function,
-        arguments,
-        argumentTypes,
-        offsetOrBucketCount,
-        ignoreNulls,
-        false,
-        frame,
-        type,
-        "");
-  }
 }

@@ -37,18 +37,7 @@ public record QueryConstants(
       String user,
       Set<String> groups,
       long randomSeed) {
-    this(queryId, startTime, zone, user, groups, randomSeed, PoolShare.NONE);
-  }
-
-  public QueryConstants(
-      String queryId,
-      Instant startTime,
-      ZoneId zone,
-      String user,
-      Set<String> groups,
-      long randomSeed,
-      PoolShare pool) {
-    this(queryId, startTime, zone, user, groups, randomSeed, pool, Set.of());
+    this(queryId, startTime, zone, user, groups, randomSeed, PoolShare.NONE, Set.of());
   }
 
   public QueryConstants withPool(PoolShare share) {

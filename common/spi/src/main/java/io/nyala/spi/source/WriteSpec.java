@@ -52,40 +52,6 @@ public record WriteSpec(
     partitionLocations = Map.copyOf(partitionLocations);
   }
 
-  /** Creates a write whose partitions are at their default locations. */
-  public WriteSpec(
-      TableName table,
-      String tableLocation,
-      String stagingLocation,
-      StorageFormat storage,
-      List<Column> columns,
-      String staticPartition,
-      List<Column> dynamicPartitionColumns,
-      Optional<BucketSpec> buckets,
-      Map<String, String> tableParameters,
-      int maxPartitionsPerTask,
-      boolean overwrite,
-      StatisticsSpec statistics,
-      Optional<AccessDecision> decision,
-      WriteDetails details) {
-    this(
-        table,
-        tableLocation,
-        stagingLocation,
-        storage,
-        columns,
-        staticPartition,
-        dynamicPartitionColumns,
-        buckets,
-        tableParameters,
-        maxPartitionsPerTask,
-        overwrite,
-        statistics,
-        decision,
-        details,
-        Map.of());
-  }
-
   /**
    * Creates a write of plain files without partitions or buckets. It runs under the server's own
    * account and gathers no column statistics.
@@ -111,7 +77,8 @@ public record WriteSpec(
         false,
         StatisticsSpec.NONE,
         Optional.empty(),
-        KindDetails.PLAIN);
+        KindDetails.PLAIN,
+        Map.of());
   }
 
   /** Describes a write that is only planned. It has no location and cannot be run. */
@@ -137,7 +104,8 @@ public record WriteSpec(
         overwrite,
         StatisticsSpec.NONE,
         Optional.empty(),
-        details);
+        details,
+        Map.of());
   }
 
   /**
@@ -166,7 +134,8 @@ public record WriteSpec(
         false,
         StatisticsSpec.NONE,
         Optional.of(decision),
-        work);
+        work,
+        Map.of());
   }
 
   /** Returns the error for a task that has received rows of too many partitions. */

@@ -37,31 +37,6 @@ public record Tenant(
     paths = List.copyOf(paths);
   }
 
-  /** Creates a tenant with Hive's dialect. */
-  public Tenant(
-      String name,
-      List<String> databases,
-      OptionalLong maxBytes,
-      OptionalLong maxFiles,
-      Optional<String> poolJson,
-      List<String> servers,
-      List<String> paths,
-      Instant createdAt) {
-    this(name, databases, maxBytes, maxFiles, poolJson, servers, paths, createdAt, SqlDialect.HIVE);
-  }
-
-  /** Creates a tenant that has always existed. */
-  public Tenant(
-      String name,
-      List<String> databases,
-      OptionalLong maxBytes,
-      OptionalLong maxFiles,
-      Optional<String> poolJson,
-      List<String> servers,
-      List<String> paths) {
-    this(name, databases, maxBytes, maxFiles, poolJson, servers, paths, Instant.EPOCH);
-  }
-
   /** Returns a tenant without limits, servers and paths. */
   public static Tenant of(String name, String... databases) {
     return new Tenant(
@@ -71,7 +46,9 @@ public record Tenant(
         OptionalLong.empty(),
         Optional.empty(),
         List.of(),
-        List.of());
+        List.of(),
+        Instant.EPOCH,
+        SqlDialect.HIVE);
   }
 
   /** Returns a text that tells this tenant from earlier and later tenants of the same name. */

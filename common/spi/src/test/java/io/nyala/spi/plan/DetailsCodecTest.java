@@ -132,7 +132,8 @@ final class DetailsCodecTest {
             false,
             StatisticsSpec.NONE,
             Optional.empty(),
-            details);
+            details,
+            Map.of());
     WireWriter out = new WireWriter();
     ScanAndWriteCodec.writeWriteSpec(out, write);
     String noLocations = "00";

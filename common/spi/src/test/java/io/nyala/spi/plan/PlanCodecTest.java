@@ -109,7 +109,8 @@ final class PlanCodecTest {
                     List.of(DataType.BIGINT),
                     true,
                     OptionalInt.of(1),
-                    DataType.BIGINT)),
+                    DataType.BIGINT,
+                    "")),
             List.of(DataType.BIGINT, DataType.BIGINT));
     List<SortKey> keys = List.of(new SortKey(0, false, true));
     PlanNode ordered =
@@ -152,9 +153,12 @@ final class PlanCodecTest {
                     types(),
                     3,
                     true,
+                    false,
                     WindowFrame.WHOLE_PARTITION,
-                    DataType.BIGINT),
-                new WindowCall("sum", List.of(0), types(), 0, false, frame, DataType.BIGINT)));
+                    DataType.BIGINT,
+                    ""),
+                new WindowCall(
+                    "sum", List.of(0), types(), 0, false, false, frame, DataType.BIGINT, "")));
     PlanNode write =
         new PlanNode.TableWrite(
             13,
@@ -177,7 +181,8 @@ final class PlanCodecTest {
                 Optional.of(
                     AccessDecision.ofWrite("alice", "q1", "hdfs://x/u/.staging", "alice", 7, 8)
                         .withMac("00")),
-                KindDetails.PLAIN));
+                KindDetails.PLAIN,
+                Map.of()));
     return new DistributedPlan(
         new QueryConstants(
             "q1",

@@ -67,34 +67,4 @@ public record SaslFrameServerOptions(
         200,
         4);
   }
-
-  /** Returns a copy with another handshake timeout. */
-  public SaslFrameServerOptions withHandshakeTimeout(Duration timeout) {
-    return new SaslFrameServerOptions(
-        host,
-        port,
-        maxHandshakeFrameBytes,
-        maxMessageBytes,
-        timeout,
-        idleTimeout,
-        writeTimeout,
-        maxConnections,
-        workerThreads,
-        handshakeThreads);
-  }
-
-  /** Returns a copy with another maximum size of messages after authentication. */
-  public SaslFrameServerOptions withMaxMessageBytes(int bytes) {
-    return new SaslFrameServerOptions(
-        host,
-        port,
-        maxHandshakeFrameBytes,
-        bytes,
-        handshakeTimeout,
-        idleTimeout,
-        writeTimeout,
-        maxConnections,
-        workerThreads,
-        handshakeThreads);
-  }
 }

@@ -1,5 +1,6 @@
 package io.nyala.transport.rpc;
 
+import io.nyala.spi.error.NyalaException;
 import io.nyala.transport.sasl.GssapiInitiator;
 import io.nyala.transport.sasl.ServicePrincipal;
 import java.io.IOException;
@@ -47,12 +48,8 @@ final class HandshakeOpening {
 
   /** Returns whether there is no token because the KDC has not answered. */
   boolean lacksAnswerOfKdc() {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof IOException && !(cause instanceof SaslException)) {
-        return true;
-      }
-    }
-    return false;
+    return NyalaException.causalChain(failure)
+        .anyMatch(cause -> cause instanceof IOException && !(cause instanceof SaslException));
   }
 
   /** Frees the handshake. Idempotent. */

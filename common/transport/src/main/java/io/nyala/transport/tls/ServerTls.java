@@ -16,8 +16,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -100,11 +98,7 @@ public final class ServerTls {
    *     unknown name
    */
   public static boolean isEnabledFor(SiteConfiguration configuration, String listener) {
-    Set<String> enabledListeners =
-        Stream.of(configuration.get(TlsConfigKeys.LISTENERS).split(",", -1))
-            .map(String::strip)
-            .filter(name -> !name.isEmpty())
-            .collect(Collectors.toSet());
+    Set<String> enabledListeners = Set.copyOf(configuration.getList(TlsConfigKeys.LISTENERS));
     for (String name : enabledListeners) {
       if (!KNOWN_LISTENER_NAMES.contains(name)) {
         throw new NyalaException(

@@ -3,14 +3,13 @@ package io.nyala.transport.tls;
 import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.TrustStores;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.function.Supplier;
@@ -78,18 +77,9 @@ public final class TrustedCertificates {
 
   private static KeyStore read(Path file) throws IOException, GeneralSecurityException {
     byte[] bytes = Files.readAllBytes(file);
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    if (bytes.length > 0 && bytes[0] == PKCS12_FIRST_BYTE) {
-      store.load(new ByteArrayInputStream(bytes), null);
-    } else {
-      store.load(null, null);
-      int number = 0;
-      for (Certificate each :
-          CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(bytes))) {
-        store.setCertificateEntry("certificate" + number++, each);
-      }
-    }
+    boolean isPkcs12 = bytes.length > 0 && bytes[0] == PKCS12_FIRST_BYTE;
+    ByteArrayInputStream in = new ByteArrayInputStream(bytes);
+    KeyStore store = isPkcs12 ? TrustStores.readPkcs12(in) : TrustStores.readPem(in);
     for (String alias : Collections.list(store.aliases())) {
       if (store.getCertificate(alias) != null) {
         return store;

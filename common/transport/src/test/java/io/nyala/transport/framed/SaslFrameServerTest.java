@@ -62,9 +62,17 @@ final class SaslFrameServerTest {
     REALM.keytab("other/localhost");
     server =
         server(
-            SaslFrameServerOptions.defaults("127.0.0.1", 0)
-                .withHandshakeTimeout(PATIENCE)
-                .withMaxMessageBytes(FRAME_LIMIT),
+            new SaslFrameServerOptions(
+                "127.0.0.1",
+                0,
+                64 << 10,
+                FRAME_LIMIT,
+                PATIENCE,
+                Duration.ofHours(24),
+                Duration.ofMinutes(5),
+                10_000,
+                200,
+                4),
             "test");
   }
 
@@ -274,7 +282,17 @@ final class SaslFrameServerTest {
   @Test
   void cutsOffAHalfOpenHandshake() throws Exception {
     SaslFrameServerOptions options =
-        SaslFrameServerOptions.defaults("127.0.0.1", 0).withHandshakeTimeout(Duration.ofSeconds(1));
+        new SaslFrameServerOptions(
+            "127.0.0.1",
+            0,
+            64 << 10,
+            64 << 20,
+            Duration.ofSeconds(1),
+            Duration.ofHours(24),
+            Duration.ofMinutes(5),
+            10_000,
+            200,
+            4);
     try (SaslFrameServer impatient = server(options, "impatient");
         WireClient silent = client(impatient);
         WireClient started = client(impatient)) {

@@ -154,8 +154,17 @@ final class ServerTlsTest {
   @Test
   void aClientThatNeverBeginsWithTlsIsCutOff() throws Exception {
     SaslFrameServerOptions options =
-        SaslFrameServerOptions.defaults("127.0.0.1", 0)
-            .withHandshakeTimeout(Duration.ofMillis(100));
+        new SaslFrameServerOptions(
+            "127.0.0.1",
+            0,
+            64 << 10,
+            64 << 20,
+            Duration.ofMillis(100),
+            Duration.ofHours(24),
+            Duration.ofMinutes(5),
+            10_000,
+            200,
+            4);
     try (SaslFrameServer server =
             server(TestCertificate.write(directory.resolve("a.p12")), options);
         Socket silent = new Socket(InetAddress.getLoopbackAddress(), server.address().getPort())) {

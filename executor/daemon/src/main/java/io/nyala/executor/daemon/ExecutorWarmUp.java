@@ -4,6 +4,7 @@ import io.nyala.engine.config.EngineConfig;
 import io.nyala.engine.coordinator.QueryExecution;
 import io.nyala.engine.coordinator.QueryOptions;
 import io.nyala.engine.coordinator.ResultStream;
+import io.nyala.engine.guard.BuildWatch;
 import io.nyala.engine.local.LocalEngine;
 import io.nyala.engine.operator.filter.ProcessorFactory;
 import io.nyala.engine.warmup.WarmUpPlan;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -175,7 +177,9 @@ public final class ExecutorWarmUp implements AutoCloseable {
         if (!awaitIdleExecutor()) {
           break;
         }
-        QueryOptions options = new QueryOptions(0, 0, true, false, each.executors());
+        QueryOptions options =
+            new QueryOptions(
+                0, 0, true, false, each.executors(), 0, Set.of(), new BuildWatch(List.of()));
         count +=
             discardResult(
                     engine

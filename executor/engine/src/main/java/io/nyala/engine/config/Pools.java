@@ -5,14 +5,12 @@ import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.session.QueryConstants;
 import io.nyala.spi.workload.Claimant;
 import io.nyala.spi.workload.PoolShare;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The resource pools that are configured in the site file, which is the server's configuration
@@ -78,11 +76,7 @@ public record Pools(Map<String, Integer> weights, Set<String> administrators) {
 
   public static Pools from(SiteConfiguration configuration) {
     return new Pools(
-        configuration.get(POOLS).weights(),
-        Arrays.stream(configuration.get(ADMINISTRATORS).split(",", -1))
-            .map(String::strip)
-            .filter(name -> !name.isEmpty())
-            .collect(Collectors.toSet()));
+        configuration.get(POOLS).weights(), Set.copyOf(configuration.getList(ADMINISTRATORS)));
   }
 
   static Pools parse(String text) {

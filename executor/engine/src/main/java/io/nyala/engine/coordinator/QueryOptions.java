@@ -29,23 +29,6 @@ public record QueryOptions(
     int firstAttempt,
     Set<Integer> hiddenNodeIds,
     BuildWatch builds) {
-  public static final QueryOptions DEFAULT = new QueryOptions(0, 0, true, false, 0);
-
-  /** Creates the options of a run whose attempts are numbered from 0. */
-  public QueryOptions(
-      long memoryLimitPerExecutor,
-      int batchRows,
-      boolean mayCompileExpressions,
-      boolean forcedSpill,
-      int maxExecutors) {
-    this(
-        memoryLimitPerExecutor,
-        batchRows,
-        mayCompileExpressions,
-        forcedSpill,
-        maxExecutors,
-        0,
-        Set.of(),
-        new BuildWatch(List.of()));
-  }
+  public static final QueryOptions DEFAULT =
+      new QueryOptions(0, 0, true, false, 0, 0, Set.of(), new BuildWatch(List.of()));
 }

@@ -5,6 +5,7 @@ import io.nyala.engine.operator.scan.ScanOrder;
 import io.nyala.engine.operator.sort.TopNBound;
 import io.nyala.engine.operator.sort.TopNBoundOperator;
 import io.nyala.semantics.builtin.BuiltInFunctions;
+import io.nyala.semantics.function.FunctionProperties;
 import io.nyala.semantics.pruning.PartitionPruner;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.expression.Expression.ColumnReference;
@@ -98,9 +99,7 @@ record BoundedScan(
   }
 
   private static boolean mayFail(Expression expression) {
-    return (expression instanceof Expression.Call call
-            && !BuiltInFunctions.registry().get(call.name()).properties().leakproof())
-        || expression.children().stream().anyMatch(BoundedScan::mayFail);
+    return !BuiltInFunctions.calledIn(expression).allMatch(FunctionProperties::leakproof);
   }
 
   /** Follows the keys down to the scan, up to the first key that is computed or masked. */

@@ -227,11 +227,13 @@ final class CancellationTest {
                                 List.of(DataType.STRING),
                                 0,
                                 false,
+                                false,
                                 new WindowFrame(
                                     false,
                                     new Bound(BoundKind.UNBOUNDED_PRECEDING, Optional.empty()),
                                     new Bound(BoundKind.CURRENT_ROW, Optional.empty())),
-                                DataType.STRING)))));
+                                DataType.STRING,
+                                "")))));
   }
 
   @Test
@@ -253,7 +255,8 @@ final class CancellationTest {
                                 List.of(DataType.STRING),
                                 false,
                                 OptionalInt.empty(),
-                                new DataType.ArrayType(DataType.STRING))),
+                                new DataType.ArrayType(DataType.STRING),
+                                "")),
                         List.of(DataType.BIGINT, new DataType.ArrayType(DataType.STRING)))));
   }
 

@@ -72,7 +72,8 @@ final class DistributedQueryTest {
         List.of(DataType.BIGINT),
         false,
         OptionalInt.empty(),
-        DataType.BIGINT);
+        DataType.BIGINT,
+        "");
   }
 
   /** SELECT c1, count(c0), sum(c0) FROM t WHERE c0 >= 100 GROUP BY c1 ORDER BY c1. */

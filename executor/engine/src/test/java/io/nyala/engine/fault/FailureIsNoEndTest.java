@@ -209,10 +209,12 @@ final class FailureIsNoEndTest {
             false,
             any.statistics(),
             any.decision(),
-            any.details());
+            any.details(),
+            Map.of());
     WriterLayout writers = new WriterLayout(WriterLayout.Kind.SCALED, 1L << 40, -1, false);
     OutputRouting routing =
-        new OutputRouting(OutputRouting.Kind.SCALED, List.of(), List.of(), 0, Optional.of(writers));
+        new OutputRouting(
+            OutputRouting.Kind.SCALED, List.of(), List.of(), 0, Optional.of(writers), 2);
     PlanNode days =
         new PlanNode.Project(
             2,
@@ -255,7 +257,15 @@ final class FailureIsNoEndTest {
     node = new PlanNode.RankPrefilter(6, node, List.of(), ORDER.get(0), 100, false);
     WindowCall rank =
         new WindowCall(
-            "rank", List.of(), List.of(), 0, false, WindowFrame.WHOLE_PARTITION, DataType.INT);
+            "rank",
+            List.of(),
+            List.of(),
+            0,
+            false,
+            false,
+            WindowFrame.WHOLE_PARTITION,
+            DataType.INT,
+            "");
     node = new PlanNode.Window(7, node, List.of(), ORDER, List.of(rank));
     node = new PlanNode.Window(11, node, List.of(), ORDER, List.of(rank)); // has sorted input
     node = new PlanNode.GroupedRows(8, node, List.of(0));
@@ -265,7 +275,8 @@ final class FailureIsNoEndTest {
             UserFunctionKind.SCALAR,
             key,
             OptionalInt.empty(),
-            DataType.BIGINT);
+            DataType.BIGINT,
+            "");
     node = new PlanNode.TopN(10, new PlanNode.UserFunctions(9, node, List.of(call)), ORDER, 10);
     return TestPlans.of(new PlanFragment(0, node, Distribution.SOURCE, OutputRouting.GATHER));
   }

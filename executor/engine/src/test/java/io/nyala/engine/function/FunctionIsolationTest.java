@@ -52,7 +52,8 @@ class FunctionIsolationTest {
               new UserFunction("f", HIVE + "esri.ST_Mine", jar),
               new UserFunction("f", HIVE + "generic.GenericUDFReflect", List.of()))) {
         UserFunctionCall call =
-            new UserFunctionCall(function, kind, List.of(), OptionalInt.empty(), DataType.STRING);
+            new UserFunctionCall(
+                function, kind, List.of(), OptionalInt.empty(), DataType.STRING, "");
         assertRefused(() -> pool.loadDocumentation(function, "alice", "q", cancellation));
         assertRefused(
             () -> pool.resolveSignature(function, kind, List.of(), "alice", "q", cancellation));

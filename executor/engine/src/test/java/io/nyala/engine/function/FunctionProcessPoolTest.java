@@ -144,7 +144,8 @@ class FunctionProcessPoolTest {
             UserFunctionKind.SCALAR,
             arguments,
             condition,
-            signature.resultTypes().get(0)),
+            signature.resultTypes().get(0),
+            ""),
         user,
         "q-" + user,
         ZoneOffset.UTC,
@@ -267,7 +268,12 @@ class FunctionProcessPoolTest {
       try (Evaluation evaluation =
           pool.open(
               new UserFunctionCall(
-                  concat, UserFunctionKind.SCALAR, arguments, OptionalInt.empty(), DataType.STRING),
+                  concat,
+                  UserFunctionKind.SCALAR,
+                  arguments,
+                  OptionalInt.empty(),
+                  DataType.STRING,
+                  ""),
               "alice",
               "q-" + zone,
               ZoneId.of(zone),
@@ -316,7 +322,8 @@ class FunctionProcessPoolTest {
                 UserFunctionKind.FRAME_AGGREGATE,
                 arguments,
                 OptionalInt.of(1),
-                signature.resultTypes().get(0)),
+                signature.resultTypes().get(0),
+                ""),
             "alice",
             "q-alice",
             ZoneOffset.UTC,
@@ -366,7 +373,8 @@ class FunctionProcessPoolTest {
             UserFunctionKind.TABLE,
             arguments,
             OptionalInt.empty(),
-            signature.resultColumnType()),
+            signature.resultColumnType(),
+            ""),
         "alice",
         "q-alice",
         ZoneOffset.UTC,
@@ -419,7 +427,7 @@ class FunctionProcessPoolTest {
         List.of(UserFunctionKind.AGGREGATE, UserFunctionKind.DISTINCT_AGGREGATE)) {
       try (Evaluation evaluation =
           pool.open(
-              new UserFunctionCall(sum, kind, arguments, OptionalInt.of(1), DataType.BIGINT),
+              new UserFunctionCall(sum, kind, arguments, OptionalInt.of(1), DataType.BIGINT, ""),
               "alice",
               "q-alice",
               ZoneOffset.UTC,
@@ -464,7 +472,12 @@ class FunctionProcessPoolTest {
     Evaluation evaluation =
         workers.open(
             new UserFunctionCall(
-                function, UserFunctionKind.SCALAR, arguments, OptionalInt.empty(), DataType.STRING),
+                function,
+                UserFunctionKind.SCALAR,
+                arguments,
+                OptionalInt.empty(),
+                DataType.STRING,
+                ""),
             user,
             queryId,
             ZoneOffset.UTC,

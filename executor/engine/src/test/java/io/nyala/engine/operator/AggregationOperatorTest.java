@@ -39,7 +39,7 @@ final class AggregationOperatorTest {
 
   static AggregateCall call(String function, int argument, DataType type, DataType result) {
     return new AggregateCall(
-        function, List.of(argument), List.of(type), false, OptionalInt.empty(), result);
+        function, List.of(argument), List.of(type), false, OptionalInt.empty(), result, "");
   }
 
   private static Function<OperatorContext, Operator> aggregation(
@@ -56,7 +56,7 @@ final class AggregationOperatorTest {
                 AggregateStep.SINGLE,
                 List.of(0),
                 new AggregateCall(
-                    "count", List.of(), List.of(), false, OptionalInt.empty(), DataType.BIGINT),
+                    "count", List.of(), List.of(), false, OptionalInt.empty(), DataType.BIGINT, ""),
                 call("count", 1, DataType.BIGINT, DataType.BIGINT),
                 call("sum", 1, DataType.BIGINT, DataType.BIGINT),
                 call("max", 2, DataType.DOUBLE, DataType.DOUBLE),
@@ -129,14 +129,16 @@ final class AggregationOperatorTest {
                             List.of(DataType.STRING),
                             true,
                             OptionalInt.empty(),
-                            DataType.BIGINT),
+                            DataType.BIGINT,
+                            ""),
                         new AggregateCall(
                             "count",
                             List.of(1),
                             List.of(DataType.STRING),
                             false,
                             OptionalInt.of(2),
-                            DataType.BIGINT),
+                            DataType.BIGINT,
+                            ""),
                         call("max", 1, DataType.STRING, DataType.STRING)),
                     1 << 20),
             types,

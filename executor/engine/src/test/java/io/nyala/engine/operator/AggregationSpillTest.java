@@ -37,7 +37,8 @@ final class AggregationSpillTest {
         arguments.stream().map(TYPES::get).toList(),
         distinct,
         OptionalInt.empty(),
-        result);
+        result,
+        "");
   }
 
   private static List<List<@Nullable Object>> random(int count, int keys, int values) {
@@ -158,7 +159,8 @@ final class AggregationSpillTest {
             List.of(DataType.DOUBLE, DataType.DOUBLE),
             false,
             OptionalInt.empty(),
-            DataType.DOUBLE);
+            DataType.DOUBLE,
+            "");
     rows.forEach(row -> row.set(2, (Double) row.get(2) / 1e6));
     assertThatThrownBy(() -> aggregation(rows, List.of(0), median).runWithin(LIMIT, 500))
         .isInstanceOfSatisfying(

@@ -99,7 +99,8 @@ final class DuckDbDifferentialTest {
         List.of(TYPES.get(argument)),
         distinct,
         OptionalInt.empty(),
-        type);
+        type,
+        "");
   }
 
   static Stream<List<Integer>> keys() {
@@ -207,7 +208,8 @@ final class DuckDbDifferentialTest {
               call.argumentTypes(),
               false,
               OptionalInt.empty(),
-              call.type()));
+              call.type(),
+              ""));
     }
     OperatorAssert.assertOperator(
             context ->

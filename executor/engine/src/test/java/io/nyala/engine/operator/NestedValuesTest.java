@@ -73,7 +73,7 @@ final class NestedValuesTest {
     counts.forEach((key, count) -> expected.add(row(key, count)));
     AggregateCall count =
         new AggregateCall(
-            "count", List.of(), List.of(), false, OptionalInt.empty(), DataType.BIGINT);
+            "count", List.of(), List.of(), false, OptionalInt.empty(), DataType.BIGINT, "");
     assertOperator(
             context ->
                 new AggregationOperator(

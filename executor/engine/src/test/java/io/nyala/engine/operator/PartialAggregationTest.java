@@ -48,7 +48,7 @@ final class PartialAggregationTest {
     List<DataType> types = List.of(arguments).stream().map(TYPES::get).toList();
     ResolvedFunction resolved = BuiltInFunctions.registry().resolve(function, types);
     return new AggregateCall(
-        function, List.of(arguments), types, false, OptionalInt.empty(), resolved.returnType());
+        function, List.of(arguments), types, false, OptionalInt.empty(), resolved.returnType(), "");
   }
 
   private static AggregateCall filtered(AggregateCall call) {
@@ -58,7 +58,8 @@ final class PartialAggregationTest {
         call.argumentTypes(),
         false,
         OptionalInt.of(6),
-        call.type());
+        call.type(),
+        "");
   }
 
   private static final List<AggregateCall> CALLS =
@@ -168,7 +169,8 @@ final class PartialAggregationTest {
               call.argumentTypes(),
               false,
               OptionalInt.empty(),
-              call.type()));
+              call.type(),
+              ""));
     }
     return merged;
   }
@@ -227,7 +229,8 @@ final class PartialAggregationTest {
     List<DataType> types = List.of(DataType.BIGINT, wide);
     List<AggregateCall> sum =
         List.of(
-            new AggregateCall("sum", List.of(1), List.of(wide), false, OptionalInt.empty(), wide));
+            new AggregateCall(
+                "sum", List.of(1), List.of(wide), false, OptionalInt.empty(), wide, ""));
     BigDecimal largest = BigDecimal.TEN.pow(38).subtract(BigDecimal.ONE);
     List<List<@Nullable Object>> rows =
         List.of(row(1L, largest), row(1L, largest), row(1L, BigDecimal.ONE), row(2L, largest));

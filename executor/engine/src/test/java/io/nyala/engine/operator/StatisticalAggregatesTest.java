@@ -61,7 +61,7 @@ final class StatisticalAggregatesTest {
     ResolvedFunction resolved = BuiltInFunctions.registry().resolve(function, types);
     assertThat(resolved.parameterTypes()).isEqualTo(types);
     return new AggregateCall(
-        function, List.of(arguments), types, false, OptionalInt.empty(), resolved.returnType());
+        function, List.of(arguments), types, false, OptionalInt.empty(), resolved.returnType(), "");
   }
 
   private static AggregationOperator operator(
@@ -101,7 +101,8 @@ final class StatisticalAggregatesTest {
             call.argumentTypes(),
             false,
             OptionalInt.empty(),
-            call.type());
+            call.type(),
+            "");
     return RowLists.of(
         List.of(DataType.INT, call.type()),
         assertOperator(context -> operator(context, AggregateStep.FINAL, merged), state, partial)
@@ -148,7 +149,7 @@ final class StatisticalAggregatesTest {
     DataType wide = new DataType.DecimalType(30, 0);
     AggregateCall call =
         new AggregateCall(
-            "var_pop", List.of(1), List.of(wide), false, OptionalInt.empty(), DataType.DOUBLE);
+            "var_pop", List.of(1), List.of(wide), false, OptionalInt.empty(), DataType.DOUBLE, "");
     var variance =
         assertOperator(
             context -> operator(context, AggregateStep.SINGLE, call),

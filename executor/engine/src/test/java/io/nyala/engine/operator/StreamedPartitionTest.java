@@ -99,8 +99,10 @@ final class StreamedPartitionTest {
         arguments.stream().map(TYPES::get).toList(),
         parameter,
         ignoreNulls,
+        false,
         frame,
-        type);
+        type,
+        "");
   }
 
   private static WindowCall ranking(String function) {

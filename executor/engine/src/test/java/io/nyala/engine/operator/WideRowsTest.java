@@ -70,7 +70,8 @@ final class WideRowsTest {
         arguments.stream().map(TYPES::get).toList(),
         false,
         OptionalInt.empty(),
-        type);
+        type,
+        "");
   }
 
   private static long rows(List<VectorBatch> batches) {

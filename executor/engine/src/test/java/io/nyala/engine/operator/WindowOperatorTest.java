@@ -51,7 +51,15 @@ final class WindowOperatorTest {
 
   private static WindowCall rank(String function) {
     return new WindowCall(
-        function, List.of(), List.of(), 0, false, WindowFrame.WHOLE_PARTITION, DataType.INT);
+        function,
+        List.of(),
+        List.of(),
+        0,
+        false,
+        false,
+        WindowFrame.WHOLE_PARTITION,
+        DataType.INT,
+        "");
   }
 
   private static WindowCall rank(String function, long parameter) {
@@ -61,13 +69,15 @@ final class WindowOperatorTest {
         List.of(),
         parameter,
         false,
+        false,
         WindowFrame.WHOLE_PARTITION,
-        DataType.INT);
+        DataType.INT,
+        "");
   }
 
   private static WindowCall sum(WindowFrame frame) {
     return new WindowCall(
-        "sum", List.of(1), List.of(DataType.BIGINT), 0, false, frame, DataType.BIGINT);
+        "sum", List.of(1), List.of(DataType.BIGINT), 0, false, false, frame, DataType.BIGINT, "");
   }
 
   private static List<DataType> with(DataType... more) {
@@ -125,7 +135,7 @@ final class WindowOperatorTest {
             new Bound(BoundKind.PRECEDING, Optional.of(new Literal(DataType.DOUBLE, 1.0))),
             bound(BoundKind.CURRENT_ROW));
     WindowCall count =
-        new WindowCall("count", List.of(), List.of(), 0, false, frame, DataType.BIGINT);
+        new WindowCall("count", List.of(), List.of(), 0, false, false, frame, DataType.BIGINT, "");
     List<DataType> types = List.of(DataType.DOUBLE);
     PlanNode.Window window =
         new PlanNode.Window(
@@ -186,8 +196,10 @@ final class WindowOperatorTest {
             List.of(DataType.BIGINT),
             0,
             false,
+            false,
             WindowFrame.WHOLE_PARTITION,
-            list);
+            list,
+            "");
     PlanNode.Window window = window(List.of(0), List.of(), all);
     OperatorAssert operator =
         assertOperator(context -> new WindowOperator(context, window, 1), TYPES, rows);

@@ -3,6 +3,7 @@ package io.nyala.inprocess.comparison;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.engine.coordinator.QueryOptions;
+import io.nyala.engine.guard.BuildWatch;
 import io.nyala.inprocess.comparison.RecordedAnswers.Section;
 import io.nyala.inprocess.differential.QueryLab;
 import io.nyala.planner.physical.OptimizerSettings;
@@ -31,7 +32,8 @@ class ComparisonBuilderTest {
   private static final int CONDITIONS = 40;
 
   private static final OptimizerSettings SETTINGS = OptimizerSettings.defaultsForExecutors(2);
-  private static final QueryOptions INTERPRETED = new QueryOptions(0, 0, false, false, 0);
+  private static final QueryOptions INTERPRETED =
+      new QueryOptions(0, 0, false, false, 0, 0, Set.of(), new BuildWatch(List.of()));
 
   private static QueryLab lab;
   private static List<List<@Nullable Object>> rows;

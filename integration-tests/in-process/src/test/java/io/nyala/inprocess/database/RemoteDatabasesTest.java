@@ -12,9 +12,11 @@ import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.server.metadata.CatalogListing;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.tenant.Tenant;
 import io.nyala.storage.jdbc.dialect.JdbcUrl;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -317,7 +319,9 @@ final class RemoteDatabasesTest {
                     OptionalLong.empty(),
                     Optional.empty(),
                     servers,
-                    List.of())));
+                    List.of(),
+                    Instant.EPOCH,
+                    SqlDialect.HIVE)));
     assertThat(error(connector("sales", url, ""))).contains(DENIED, "may not connect");
     lab.server.readTenantRolesFrom(user -> Set.of("sales_administrators"));
     lab.run(connector("sales", url, ""));

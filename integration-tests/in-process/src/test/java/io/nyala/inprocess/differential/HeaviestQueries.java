@@ -1,6 +1,7 @@
 package io.nyala.inprocess.differential;
 
 import io.nyala.engine.coordinator.QueryOptions;
+import io.nyala.engine.guard.BuildWatch;
 import io.nyala.engine.operator.filter.CompiledExpressions;
 import io.nyala.engine.testing.TestCluster;
 import io.nyala.planner.plan.PlannedQuery;
@@ -9,6 +10,7 @@ import io.nyala.spi.fault.FaultPoints;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -84,7 +86,9 @@ final class HeaviestQueries {
                 FaultPoints.NONE,
                 new CompiledExpressions(),
                 TestCluster.refusingSinks()))) {
-      lab.withOptions(new QueryOptions(0, 0, true, false, 0)).table("t", "id int, s string", rows);
+      lab.withOptions(
+              new QueryOptions(0, 0, true, false, 0, 0, Set.of(), new BuildWatch(List.of())))
+          .table("t", "id int, s string", rows);
       Beside beside = new Beside(lab);
       for (String query : QUERIES) {
         System.out.println("answer: " + answer(lab, query));

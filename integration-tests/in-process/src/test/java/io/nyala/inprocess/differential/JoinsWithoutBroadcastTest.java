@@ -3,6 +3,7 @@ package io.nyala.inprocess.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.engine.coordinator.QueryOptions;
+import io.nyala.engine.guard.BuildWatch;
 import io.nyala.engine.testing.TestCluster;
 import io.nyala.planner.explain.PlanPrinter;
 import io.nyala.planner.physical.BroadcastSettings;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -136,7 +138,9 @@ final class JoinsWithoutBroadcastTest {
                       new BroadcastSettings(SETTINGS.broadcasts().mode(), 200))
                   : SETTINGS.withoutBroadcasts())) {
         boolean spills = (pair + sql.length()) % 3 == 0;
-        lab.withSettings(settings).withOptions(new QueryOptions(0, 0, false, spills, 0));
+        lab.withSettings(settings)
+            .withOptions(
+                new QueryOptions(0, 0, false, spills, 0, 0, Set.of(), new BuildWatch(List.of())));
         PlannedQuery planned = lab.plan(onPair(sql, pair));
         assertThat(DuckDbTables.rows(lab.run(planned, profile -> {})))
             .as("pair %d%n%s", pair, PlanPrinter.print(planned, PlanPrinter.Format.FRAGMENTS))

@@ -52,6 +52,7 @@ final class LabTables {
                         OptionalLong.of(0),
                         OptionalDouble.empty(),
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty())));
     return new TableStatistics(OptionalLong.of(1_000_000), OptionalLong.empty(), columns);
   }

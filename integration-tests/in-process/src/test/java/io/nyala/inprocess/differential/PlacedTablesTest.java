@@ -130,6 +130,7 @@ class PlacedTablesTest {
               OptionalLong.of(0),
               OptionalDouble.empty(),
               Optional.empty(),
+              Optional.empty(),
               Optional.empty()));
     }
     lab.catalog()

@@ -2,6 +2,7 @@ package io.nyala.inprocess.differential;
 
 import io.nyala.engine.coordinator.QueryExecution;
 import io.nyala.engine.coordinator.QueryOptions;
+import io.nyala.engine.guard.BuildWatch;
 import io.nyala.engine.operator.filter.CompiledExpressions;
 import io.nyala.engine.operator.filter.ProcessorFactory;
 import io.nyala.engine.profile.QueryProfile;
@@ -49,7 +50,8 @@ public final class QueryLab implements AutoCloseable {
   private final PlannerFixture fixture = new PlannerFixture(catalog, new TestAccessControl());
   private final TestCluster cluster;
   private OptimizerSettings settings = OptimizerSettings.defaultsForExecutors(2);
-  private QueryOptions options = new QueryOptions(0, 0, false, false, 0);
+  private QueryOptions options =
+      new QueryOptions(0, 0, false, false, 0, 0, Set.of(), new BuildWatch(List.of()));
 
   /** The answer of a query: its types and rows in the classes of literals. */
   public record Answer(List<DataType> types, List<List<@Nullable Object>> rows) {}

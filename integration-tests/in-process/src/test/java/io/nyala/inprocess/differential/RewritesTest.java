@@ -54,6 +54,7 @@ class RewritesTest {
                     OptionalLong.of(0),
                     OptionalDouble.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty())));
     lab.catalog()
         .statistics(

@@ -3,6 +3,7 @@ package io.nyala.inprocess.failover;
 import static io.nyala.server.takeover.MovingClient.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.engine.testing.InMemoryRecords;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.inprocess.secrecy.PolicyServices;
@@ -69,7 +70,11 @@ final class FreezableCoordinators implements AutoCloseable {
       QueryDriver driver = server.driver(new TestAccessControl());
       this.endpoint =
           new TestEndpoint(
-              driver, server.listing(), new OperationLimits(1 << 20, 256 << 10, 10, 10), store);
+              driver,
+              server.listing(),
+              new OperationLimits(
+                  1 << 20, 256 << 10, 10, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER),
+              store);
       ChangeTakeover changes =
           new ChangeTakeover(
               endpoint.operations,

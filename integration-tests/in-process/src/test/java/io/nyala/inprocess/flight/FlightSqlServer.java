@@ -2,10 +2,12 @@ package io.nyala.inprocess.flight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.engine.memory.MemoryPool;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.LoginAudit;
+import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.flight.PortObserver;
 import io.nyala.server.flight.TestFlightPort;
 import io.nyala.server.flight.sql.ProducerServices;
@@ -21,6 +23,7 @@ import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
+import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -42,6 +45,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -114,13 +118,16 @@ final class FlightSqlServer {
         new OperationService(
             (session, queryId, text, listener) ->
                 new WatchedRun(text, driver.compile(session, queryId, text, listener)),
-            new OperationLimits(1 << 20, 1 << 18, 10, 10),
+            new OperationLimits(
+                1 << 20, 1 << 18, 10, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER),
             ResultMemory.of(MemoryPool.root("results", 1L << 30)),
+            new ActivePools(Pools.ONE_PER_USER),
+            CoordinatorCosts.withoutStorage(Clock.systemUTC()),
             Clock.systemUTC());
     server.useRunningQueries(operations);
     sessions =
         new SessionRegistry(
-            new SessionLimits(SESSION_LIMIT, 200, Duration.ofHours(1)),
+            new SessionLimits(SESSION_LIMIT, 200, Duration.ofHours(1), Set.of()),
             clock,
             operations::closeSessionOperations);
     ProducerServices services =

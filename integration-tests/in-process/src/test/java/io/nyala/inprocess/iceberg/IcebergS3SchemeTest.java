@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nyala.inprocess.secrecy.LocalFiles;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.tenant.Tenant;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,7 +109,9 @@ final class IcebergS3SchemeTest {
                       OptionalLong.empty(),
                       Optional.empty(),
                       List.of(),
-                      List.of(path))));
+                      List.of(path),
+                      Instant.EPOCH,
+                      SqlDialect.HIVE)));
       assertThat(admin.ask(create.formatted("u", path + "2")).error()).contains("not permitted");
       assertThat(admin.ask(create.formatted("u", path + "/../hr")).error())
           .contains("not permitted");

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.tenant.Tenant;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +21,15 @@ final class TenantBrokerTest {
     OptionalLong none = OptionalLong.empty();
     return List.of(
         new Tenant(
-            "sales", List.of("sales"), none, none, Optional.empty(), List.of(servers), List.of()),
+            "sales",
+            List.of("sales"),
+            none,
+            none,
+            Optional.empty(),
+            List.of(servers),
+            List.of(),
+            Instant.EPOCH,
+            SqlDialect.HIVE),
         Tenant.of("hr", "hr"));
   }
 

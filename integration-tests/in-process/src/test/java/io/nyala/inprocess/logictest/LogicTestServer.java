@@ -1,5 +1,6 @@
 package io.nyala.inprocess.logictest;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.engine.operator.filter.CompiledExpressions;
 import io.nyala.engine.testing.TestCluster;
 import io.nyala.inprocess.differential.QueryLab;
@@ -30,6 +31,7 @@ import io.nyala.storage.metastore.model.TableSummary;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +77,8 @@ final class LogicTestServer implements AutoCloseable {
         new TestEndpoint(
             new Queries(databases),
             new Databases(List.copyOf(databases.keySet())),
-            new OperationLimits(1 << 20, 1 << 20, lanes, 10));
+            new OperationLimits(
+                1 << 20, 1 << 20, lanes, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER));
   }
 
   /** A connection with the tables that it sees. */

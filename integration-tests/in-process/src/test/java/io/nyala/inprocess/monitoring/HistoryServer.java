@@ -1,5 +1,6 @@
 package io.nyala.inprocess.monitoring;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.engine.memory.MemoryPool;
 import io.nyala.engine.testing.InMemoryRecords;
 import io.nyala.engine.testing.TestCluster;
@@ -10,6 +11,7 @@ import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.audit.StatementRecording;
 import io.nyala.server.access.MonitoringAccess;
+import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.history.HistoryConfig;
 import io.nyala.server.history.HistoryDirectory;
 import io.nyala.server.history.HistoryThreads;
@@ -26,6 +28,7 @@ import io.nyala.server.session.Session;
 import io.nyala.server.store.SharedStore;
 import io.nyala.server.system.ActivityTables;
 import io.nyala.server.web.route.WebStatements;
+import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.security.UserIdentity;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -65,8 +68,10 @@ final class HistoryServer implements AutoCloseable {
     operations =
         new OperationService(
             driver,
-            new OperationLimits(1 << 16, 1 << 20, 8, 10, 100, Duration.ZERO),
+            new OperationLimits(1 << 16, 1 << 20, 8, 10, 100, Duration.ZERO, Pools.ONE_PER_USER),
             ResultMemory.of(MemoryPool.root("results", 1 << 26)),
+            new ActivePools(Pools.ONE_PER_USER),
+            CoordinatorCosts.withoutStorage(CLOCK),
             CLOCK);
     operations.observers().add(statement -> recording.get().watch(statement));
   }

@@ -3,6 +3,7 @@ package io.nyala.inprocess.nested;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.engine.coordinator.QueryOptions;
+import io.nyala.engine.guard.BuildWatch;
 import io.nyala.inprocess.differential.QueryLab;
 import io.nyala.semantics.cast.NestedValueFormatter;
 import io.nyala.semantics.value.BytesBuilder;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,7 +43,8 @@ final class NestedFilesTest {
     List<String> differences = new ArrayList<>();
     String[] blocks = Files.readString(FILES.resolve(file)).split("\n\n");
     try (QueryLab lab = new QueryLab(batchRows)) {
-      lab.withOptions(new QueryOptions(0, 0, compiled, false, 0));
+      lab.withOptions(
+          new QueryOptions(0, 0, compiled, false, 0, 0, Set.of(), new BuildWatch(List.of())));
       for (String block : blocks) {
         if (!block.startsWith("#")) {
           check(lab, block.strip(), differences);

@@ -21,6 +21,7 @@ import io.nyala.security.ranger.client.PublicApiClient;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.cost.CoordinatorCosts;
+import io.nyala.server.ddl.inspect.DependentViews;
 import io.nyala.server.ddl.inspect.VisibleTables;
 import io.nyala.server.history.HistoryConfig;
 import io.nyala.server.history.HistoryDirectory;
@@ -170,7 +171,7 @@ final class TenantCluster implements AutoCloseable {
     operations =
         new OperationService(
             driver,
-            new OperationLimits(1 << 16, 1 << 20, 8, 10, 100, Duration.ZERO),
+            new OperationLimits(1 << 16, 1 << 20, 8, 10, 100, Duration.ZERO, Pools.ONE_PER_USER),
             ResultMemory.of(MemoryPool.root("results", 1 << 26)),
             pools,
             costs,
@@ -201,7 +202,7 @@ final class TenantCluster implements AutoCloseable {
     SystemCatalog.addTo(
         storage.catalog(),
         enforcement,
-        new SessionRegistry(new SessionLimits(1, 1, Duration.ZERO), CLOCK, closed -> {}),
+        new SessionRegistry(new SessionLimits(1, 1, Duration.ZERO, Set.of()), CLOCK, closed -> {}),
         Optional.of(auditCopier));
     schedules =
         new Schedules(
@@ -290,7 +291,8 @@ final class TenantCluster implements AutoCloseable {
             policies.enforcement().privilegeStore().inspection(),
             access,
             server.storage().catalog().metastore(),
-            usage.contents())
+            usage.contents(),
+            new DependentViews(server.storage().catalog().metastore()))
         .addTo(routes);
     new TenantDeclarationRoutes(tenants).addTo(routes);
     new TenantPageRoutes(usage, access, CLOCK).addTo(routes);
@@ -301,7 +303,7 @@ final class TenantCluster implements AutoCloseable {
     SqlServices sql =
         new SqlServices(
             new SessionRegistry(
-                new SessionLimits(20, 200, Duration.ZERO),
+                new SessionLimits(20, 200, Duration.ZERO, Set.of()),
                 CLOCK,
                 operations::closeSessionOperations),
             operations,

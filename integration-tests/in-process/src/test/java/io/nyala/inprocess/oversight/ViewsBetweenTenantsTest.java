@@ -15,6 +15,7 @@ import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.security.AccessContext;
+import io.nyala.spi.workload.PoolShare;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -240,7 +241,8 @@ final class ViewsBetweenTenantsTest {
                 catalog,
                 null,
                 null,
-                null);
+                null,
+                PoolShare.NONE);
     TableSnapshot view = tables.apply(new TableName("b", numbered("m#"))).orElseThrow();
 
     assertThat(contextOf.apply("bob").mayReadAllData(view)).isTrue();

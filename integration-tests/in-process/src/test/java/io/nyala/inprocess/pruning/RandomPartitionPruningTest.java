@@ -162,8 +162,10 @@ final class RandomPartitionPruningTest {
 
   private static boolean fits(FunctionDefinition function, List<Argument> arguments) {
     try {
-      return function.resolve(arguments.stream().map(Argument::type).toList()).definition()
-          == function;
+      return function
+          .resolve(arguments.stream().map(Argument::type).toList())
+          .definition()
+          .equals(function);
     } catch (NyalaException e) {
       return false;
     }

@@ -3,6 +3,7 @@ package io.nyala.inprocess.random;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.engine.coordinator.QueryOptions;
+import io.nyala.engine.guard.BuildWatch;
 import io.nyala.inprocess.differential.DuckDbTables;
 import io.nyala.inprocess.differential.QueryLab;
 import io.nyala.inprocess.differential.RowComparison;
@@ -13,6 +14,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +35,8 @@ class FunctionsTest {
         List<Sql> some = calls.subList(from, Math.min(calls.size(), from + CALLS));
         List<List<List<@Nullable Object>>> answers = new ArrayList<>();
         for (boolean compiled : new boolean[] {false, true}) {
-          lab.withOptions(new QueryOptions(0, 0, compiled, false, 1));
+          lab.withOptions(
+              new QueryOptions(0, 0, compiled, false, 1, 0, Set.of(), new BuildWatch(List.of())));
           answers.add(RowComparison.of(lab.run(query(some, Sql::hive))));
         }
         for (int i = 0; i < some.size(); i++) {

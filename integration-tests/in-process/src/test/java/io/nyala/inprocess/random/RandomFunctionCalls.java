@@ -206,7 +206,8 @@ final class RandomFunctionCalls {
   private boolean fits(FunctionDefinition function, List<String> arguments) {
     List<DataType> known = arguments.stream().flatMap(one -> type(one).stream()).toList();
     try {
-      return known.size() == arguments.size() && function.resolve(known).definition() == function;
+      return known.size() == arguments.size()
+          && function.resolve(known).definition().equals(function);
     } catch (NyalaException e) {
       return false;
     }

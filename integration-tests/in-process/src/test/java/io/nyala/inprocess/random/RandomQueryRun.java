@@ -1,6 +1,7 @@
 package io.nyala.inprocess.random;
 
 import io.nyala.engine.coordinator.QueryOptions;
+import io.nyala.engine.guard.BuildWatch;
 import io.nyala.inprocess.differential.DuckDbTables;
 import io.nyala.inprocess.differential.QueryLab;
 import io.nyala.inprocess.differential.RowComparison;
@@ -54,7 +55,8 @@ final class RandomQueryRun {
             new Variant("single rows", 1, false, false, 1));
 
     QueryOptions options() {
-      return new QueryOptions(0, batchRows, compiled, spill, nodes);
+      return new QueryOptions(
+          0, batchRows, compiled, spill, nodes, 0, Set.of(), new BuildWatch(List.of()));
     }
   }
 
@@ -165,6 +167,7 @@ final class RandomQueryRun {
                 distinct,
                 OptionalLong.of(0),
                 OptionalDouble.empty(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty()));
       }

@@ -3,6 +3,7 @@ package io.nyala.inprocess.schedule;
 import static io.nyala.planner.testing.TestAccessControl.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.engine.memory.MemoryPool;
 import io.nyala.engine.testing.TestCluster;
 import io.nyala.inprocess.secrecy.LocalServer;
@@ -12,6 +13,7 @@ import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.audit.LoginAudit;
 import io.nyala.server.access.MonitoringAccess;
+import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.history.QueryRecord;
 import io.nyala.server.operation.Operation;
 import io.nyala.server.operation.OperationLimits;
@@ -30,6 +32,7 @@ import io.nyala.server.schedule.VisibleSchedules;
 import io.nyala.server.session.SessionLimits;
 import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.testing.LocalScheduleEntries;
+import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.cost.IoCounters;
 import io.nyala.spi.security.AccessAction;
@@ -86,13 +89,15 @@ final class ScheduledQueriesTest {
     operations =
         new OperationService(
             driver,
-            new OperationLimits(1 << 16, 1 << 20, 8, 10, 100, Duration.ZERO),
+            new OperationLimits(1 << 16, 1 << 20, 8, 10, 100, Duration.ZERO, Pools.ONE_PER_USER),
             ResultMemory.of(MemoryPool.root("results", 1 << 26)),
+            new ActivePools(Pools.ONE_PER_USER),
+            CoordinatorCosts.withoutStorage(CLOCK),
             CLOCK);
     sessions =
         new RunSessions(
             new SessionRegistry(
-                new SessionLimits(10, 10, Duration.ZERO),
+                new SessionLimits(10, 10, Duration.ZERO, Set.of()),
                 CLOCK,
                 operations::closeSessionOperations),
             operations,

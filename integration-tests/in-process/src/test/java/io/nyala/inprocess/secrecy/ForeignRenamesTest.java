@@ -67,7 +67,7 @@ final class ForeignRenamesTest {
   private static void alterInHive(String table, List<Column> columns) {
     String[] parts = (table.contains(".") ? table : "default." + table).split("\\.", 2);
     TableName name = new TableName(parts[0], parts[1]);
-    inHive(editor -> editor.setColumns(name, "hive", columns, false));
+    inHive(editor -> editor.setColumns(name, "hive", columns, false, false));
     lab.server.storage().catalog().invalidate(name);
   }
 

@@ -1,6 +1,7 @@
 package io.nyala.inprocess.secrecy;
 
 import io.nyala.engine.config.EngineConfig;
+import io.nyala.engine.config.Pools;
 import io.nyala.engine.memory.MemoryPool;
 import io.nyala.engine.operator.filter.CompiledExpressions;
 import io.nyala.engine.testing.RowLists;
@@ -138,7 +139,7 @@ public final class LocalServer implements AutoCloseable {
   private volatile Function<UserIdentity, Set<String>> tenantMembership = user -> Set.of();
   private final Tenants tenants = new Tenants(user -> tenantMembership.apply(user));
   private final SessionRegistry sessions =
-      new SessionRegistry(new SessionLimits(100, 100, Duration.ZERO), CLOCK, closed -> {});
+      new SessionRegistry(new SessionLimits(100, 100, Duration.ZERO, Set.of()), CLOCK, ended -> {});
 
   /**
    * @param directory for all of its files
@@ -341,7 +342,8 @@ public final class LocalServer implements AutoCloseable {
     return new TestEndpoint(
         driver(policies),
         new MetastoreListing(storage.catalog().metastore(), storage.editors().constraints()),
-        new OperationLimits(1 << 20, 256 << 10, 10, 10));
+        new OperationLimits(
+            1 << 20, 256 << 10, 10, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER));
   }
 
   private AccessControl owned(AccessControl policies) {

@@ -4,6 +4,7 @@ import static io.nyala.server.takeover.MovingClient.assertSuccess;
 import static io.nyala.server.takeover.MovingClient.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.server.operation.OperationLimits;
@@ -56,7 +57,8 @@ final class TemporaryObjectsTakeoverTest {
     return new TestEndpoint(
         server.driver(new TestAccessControl()),
         server.listing(),
-        new OperationLimits(1 << 20, 256 << 10, 10, 10),
+        new OperationLimits(
+            1 << 20, 256 << 10, 10, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER),
         new TestTakeover(
             store,
             new HdfsSessionStorage(storage.catalog()),

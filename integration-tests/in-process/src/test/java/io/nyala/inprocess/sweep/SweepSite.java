@@ -1,6 +1,7 @@
 package io.nyala.inprocess.sweep;
 
 import io.nyala.engine.cluster.zookeeper.ZooKeeperRecords;
+import io.nyala.engine.config.Pools;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.server.operation.OperationLimits;
@@ -144,7 +145,8 @@ final class SweepSite implements AutoCloseable {
         new TestEndpoint(
             driver,
             server.listing(),
-            new OperationLimits(1 << 20, 256 << 10, 10, 10),
+            new OperationLimits(
+                1 << 20, 256 << 10, 10, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER),
             new TestTakeover(
                 store,
                 new InMemorySessionStorage(ConcurrentHashMap.newKeySet()),

@@ -400,7 +400,7 @@ final class KeptConstraintsTest {
                           .storage()
                           .editors()
                           .tableEditor()
-                          .setColumns(name, "ann", columns, false);
+                          .setColumns(name, "ann", columns, false, false);
                       throw new IllegalStateException("crash");
                     },
                     () -> {}))

@@ -12,6 +12,7 @@ import io.nyala.server.usage.TenantStorage;
 import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.tenant.StorageUsage.Sample;
 import io.nyala.spi.tenant.Tenant;
 import io.nyala.spi.tenant.Tenants;
@@ -108,7 +109,17 @@ final class StorageLimitTest {
   private void limit(OptionalLong bytes, OptionalLong files) {
     List<String> paths = List.of(location("path"));
     tenants.replace(
-        List.of(new Tenant(name, List.of(name), bytes, files, Optional.empty(), List.of(), paths)));
+        List.of(
+            new Tenant(
+                name,
+                List.of(name),
+                bytes,
+                files,
+                Optional.empty(),
+                List.of(),
+                paths,
+                Instant.EPOCH,
+                SqlDialect.HIVE)));
   }
 
   private Path path(String child) {

@@ -2,6 +2,7 @@ package io.nyala.inprocess.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.AuditRecord;
@@ -33,6 +34,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 
@@ -99,13 +101,17 @@ final class SqlPageServer implements AutoCloseable {
           return driver.compile(session, queryId, text, listener);
         };
     endpoint =
-        new TestEndpoint(compiler, server.listing(), new OperationLimits(1 << 20, 1 << 18, 10, 10));
+        new TestEndpoint(
+            compiler,
+            server.listing(),
+            new OperationLimits(
+                1 << 20, 1 << 18, 10, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER));
     Clock clock = new SkippingClock();
     OperationService operations = endpoint.operations;
     services =
         new SqlServices(
             new SessionRegistry(
-                new SessionLimits(20, 200, Duration.ofHours(1)),
+                new SessionLimits(20, 200, Duration.ofHours(1), Set.of()),
                 clock,
                 operations::closeSessionOperations),
             operations,

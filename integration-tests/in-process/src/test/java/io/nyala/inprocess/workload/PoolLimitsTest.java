@@ -83,7 +83,8 @@ final class PoolLimitsTest {
     runner = new PoolLimitedRunner(server.runner(), POOLS, QUEUES);
     driver = server.driver(policies, runner);
     OperationLimits limits =
-        new OperationLimits(1 << 16, 1 << 20, STATEMENT_THREADS, 100, 100, Duration.ZERO);
+        new OperationLimits(
+            1 << 16, 1 << 20, STATEMENT_THREADS, 100, 100, Duration.ZERO, Pools.ONE_PER_USER);
     operations =
         new OperationService(
             driver,

@@ -100,32 +100,12 @@ public record Analysis(
   }
 
   Analysis withRoot(RelNode rows) {
-    return new Analysis(
-        rows,
-        outputColumns,
-        destination,
-        tables,
-        tablesReadThroughViews,
-        tablesReadByPolicies,
-        grantedAccess,
-        candidateMaterializedViews,
-        writesInOrder,
-        callNotes);
+    return with(rows, candidateMaterializedViews, writesInOrder);
   }
 
   /** Returns a copy for a statement that writes the rows of the given query. */
   Analysis withOrderOf(Query source) {
-    return new Analysis(
-        root,
-        outputColumns,
-        destination,
-        tables,
-        tablesReadThroughViews,
-        tablesReadByPolicies,
-        grantedAccess,
-        candidateMaterializedViews,
-        !source.orderBy().isEmpty(),
-        callNotes);
+    return with(root, candidateMaterializedViews, !source.orderBy().isEmpty());
   }
 
   /**
@@ -136,8 +116,12 @@ public record Analysis(
   }
 
   Analysis withCandidateViews(List<MaterializedViewCandidate> candidates) {
+    return with(root, candidates, writesInOrder);
+  }
+
+  private Analysis with(RelNode rows, List<MaterializedViewCandidate> candidates, boolean inOrder) {
     return new Analysis(
-        root,
+        rows,
         outputColumns,
         destination,
         tables,
@@ -145,7 +129,7 @@ public record Analysis(
         tablesReadByPolicies,
         grantedAccess,
         candidates,
-        writesInOrder,
+        inOrder,
         callNotes);
   }
 

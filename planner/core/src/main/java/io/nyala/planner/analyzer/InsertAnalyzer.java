@@ -42,6 +42,7 @@ import java.util.Set;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.util.ImmutableIntList;
 
 /**
  * Analyses INSERT: resolves the target and its partitions, and converts the rows of the source to
@@ -376,10 +377,7 @@ final class InsertAnalyzer {
     int sourceColumnCount = source.fields().size();
     if (insert.columns().isEmpty()) {
       requireColumnCount(insert, table, targetColumns.size(), sourceColumnCount);
-      for (int i = 0; i < targetColumns.size(); i++) {
-        positions.add(i);
-      }
-      return positions;
+      return ImmutableIntList.identity(targetColumns.size());
     }
     IndexedList<String> listedNames = validateListedColumns(insert, targetColumns);
     boolean areDynamicColumnsAppended =

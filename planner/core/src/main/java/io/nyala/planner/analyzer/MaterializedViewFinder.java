@@ -13,6 +13,7 @@ import io.nyala.planner.authorization.TableUse;
 import io.nyala.planner.context.MaterializedViewTrust;
 import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.logical.Projection;
+import io.nyala.planner.logical.RexWalk;
 import io.nyala.planner.logical.SecureScan;
 import io.nyala.planner.materialized.MaterializedViewCandidate;
 import io.nyala.planner.parser.Statement;
@@ -39,8 +40,6 @@ import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexShuttle;
-import org.apache.calcite.rex.RexSubQuery;
 
 /**
  * Finds the materialized views that a query may read instead of the views' source tables. A
@@ -114,14 +113,7 @@ final class MaterializedViewFinder {
     if (rel instanceof SecureScan scan) {
       visitor.accept(scan);
     }
-    rel.accept(
-        new RexShuttle() {
-          @Override
-          public RexNode visitSubQuery(RexSubQuery subQuery) {
-            forEachScan(subQuery.rel, visitor);
-            return subQuery;
-          }
-        });
+    RexWalk.subqueriesOf(rel).forEach(subQuery -> forEachScan(subQuery.rel, visitor));
     rel.getInputs().forEach(input -> forEachScan(input, visitor));
   }
 

@@ -249,7 +249,8 @@ public final class StatementAnalyzer {
             context.settings(),
             context.catalog(),
             context.accessControl(),
-            context.userFunctions());
+            context.userFunctions(),
+            Optional.empty());
     boolean unused =
         analyzeInTwoPasses(
             inViewDatabase,

@@ -39,44 +39,6 @@ public record PlannerContext(
     settings = Map.copyOf(settings);
   }
 
-  /** Creates the context of a statement without parameters. */
-  public PlannerContext(
-      String currentDatabase,
-      AccessContext accessContext,
-      QueryConstants constants,
-      Map<String, String> settings,
-      CatalogSnapshot catalog,
-      AccessControl accessControl,
-      UserFunctionCatalog userFunctions) {
-    this(
-        currentDatabase,
-        accessContext,
-        constants,
-        settings,
-        catalog,
-        accessControl,
-        userFunctions,
-        Optional.empty());
-  }
-
-  /** Creates a context without user-defined functions. */
-  public PlannerContext(
-      String currentDatabase,
-      AccessContext accessContext,
-      QueryConstants constants,
-      Map<String, String> settings,
-      CatalogSnapshot catalog,
-      AccessControl accessControl) {
-    this(
-        currentDatabase,
-        accessContext,
-        constants,
-        settings,
-        catalog,
-        accessControl,
-        UserFunctionCatalog.NONE);
-  }
-
   /**
    * Returns how old an outdated materialized view may be. Up to this age, queries may still read
    * the view in place of its source tables.
@@ -96,7 +58,14 @@ public record PlannerContext(
     changed.remove(SqlDialect.SETTING);
     changed.put("hive.mapred.mode", "nonstrict");
     return new PlannerContext(
-        currentDatabase, accessContext, constants, changed, catalog, accessControl, userFunctions);
+        currentDatabase,
+        accessContext,
+        constants,
+        changed,
+        catalog,
+        accessControl,
+        userFunctions,
+        Optional.empty());
   }
 
   /** Returns the value of a setting, or a default if the session does not set it. */

@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
-import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.sql.SqlAggFunction;
 import org.apache.calcite.sql.SqlFunctionCategory;
 import org.apache.calcite.sql.SqlKind;
@@ -49,12 +48,6 @@ public final class NyalaWindowFunction extends SqlAggFunction {
 
   /** Replaces each outermost window call of an expression by the function's result for the call. */
   public static RexNode replaceCalls(RexNode expression, Function<RexOver, RexNode> replacement) {
-    return expression.accept(
-        new RexShuttle() {
-          @Override
-          public RexNode visitOver(RexOver over) {
-            return replacement.apply(over);
-          }
-        });
+    return expression.accept(RexWalk.replacing(RexOver.class, replacement));
   }
 }

@@ -6,6 +6,7 @@ import java.util.Set;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.CorrelationId;
 import org.apache.calcite.rel.logical.LogicalProject;
+import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 
 /**
@@ -29,5 +30,19 @@ public final class Projection {
       names.add("c" + i);
     }
     return LogicalProject.create(input, List.of(), columns, names, variables);
+  }
+
+  /** Returns a new, modifiable list of references to the first fields of a node. */
+  public static List<RexNode> firstFields(RelNode input, int count) {
+    List<RexNode> fields = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      fields.add(RexInputRef.of(i, input.getRowType()));
+    }
+    return fields;
+  }
+
+  /** Returns a new, modifiable list of references to all fields of a node. */
+  public static List<RexNode> allFields(RelNode input) {
+    return firstFields(input, input.getRowType().getFieldCount());
   }
 }

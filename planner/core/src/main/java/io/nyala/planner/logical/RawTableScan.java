@@ -67,55 +67,28 @@ public final class RawTableScan extends AbstractRelNode {
    * single struct fields. The other parts are NULL in the output, so the query must not use them.
    */
   public RawTableScan withNestedPartsToRead(List<NestedColumnSelection> newParts) {
-    return new RawTableScan(
-        getCluster(),
-        getTraitSet(),
-        table,
-        columnPositions,
-        newParts,
-        conditions,
-        isRuntimePrunable,
-        isLimited);
+    return with(newParts, conditions, isRuntimePrunable, isLimited);
   }
 
   public RawTableScan withConditions(ScanConditions newConditions) {
-    return new RawTableScan(
-        getCluster(),
-        getTraitSet(),
-        table,
-        columnPositions,
-        nestedPartsToRead,
-        newConditions,
-        isRuntimePrunable,
-        isLimited);
+    return with(nestedPartsToRead, newConditions, isRuntimePrunable, isLimited);
   }
 
   public RawTableScan asRuntimePrunable() {
-    return isRuntimePrunable
-        ? this
-        : new RawTableScan(
-            getCluster(),
-            getTraitSet(),
-            table,
-            columnPositions,
-            nestedPartsToRead,
-            conditions,
-            true,
-            isLimited);
+    return isRuntimePrunable ? this : with(nestedPartsToRead, conditions, true, isLimited);
   }
 
   public RawTableScan asLimited() {
-    return isLimited
-        ? this
-        : new RawTableScan(
-            getCluster(),
-            getTraitSet(),
-            table,
-            columnPositions,
-            nestedPartsToRead,
-            conditions,
-            isRuntimePrunable,
-            true);
+    return isLimited ? this : with(nestedPartsToRead, conditions, isRuntimePrunable, true);
+  }
+
+  private RawTableScan with(
+      List<NestedColumnSelection> parts,
+      ScanConditions pruning,
+      boolean prunable,
+      boolean limited) {
+    return new RawTableScan(
+        getCluster(), getTraitSet(), table, columnPositions, parts, pruning, prunable, limited);
   }
 
   /** Returns whether a LIMIT may need only the first partitions or files of this scan. */

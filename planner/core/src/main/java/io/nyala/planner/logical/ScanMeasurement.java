@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexShuttle;
 
 /**
  * What preliminary queries have found out about the rows that a {@link SecureScan} returns. It
@@ -50,15 +50,9 @@ public record ScanMeasurement(
     List<String> fields = scan.getRowType().getFieldNames();
     List<String> columns =
         scan.table().scannableColumns().stream().map(column -> column.name()).toList();
-    return condition
-        .accept(
-            new RexShuttle() {
-              @Override
-              public RexNode visitInputRef(RexInputRef field) {
-                return new RexInputRef(
-                    columns.indexOf(fields.get(field.getIndex())) + 1, field.getType());
-              }
-            })
-        .toString();
+    Function<RexInputRef, RexNode> toColumn =
+        field ->
+            new RexInputRef(columns.indexOf(fields.get(field.getIndex())) + 1, field.getType());
+    return condition.accept(RexWalk.replacing(RexInputRef.class, toColumn)).toString();
   }
 }

@@ -29,6 +29,7 @@ import org.apache.calcite.rel.core.Join;
 import org.apache.calcite.rel.logical.LogicalSort;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.util.ImmutableIntList;
 
 /**
  * Plans a join with the build side that {@link JoinStrategies} chooses, and chooses the
@@ -527,10 +528,7 @@ final class JoinPlanner {
     } else if (isPartitionedByJoinKeys(build)) {
       keyIndexesToHash = hashedKeyIndexes(build);
     } else {
-      keyIndexesToHash = new ArrayList<>();
-      for (int i = 0; i < probe.keyColumns().size(); i++) {
-        keyIndexesToHash.add(i);
-      }
+      keyIndexesToHash = ImmutableIntList.identity(probe.keyColumns().size());
     }
     Side hashedProbe = partitionByKeys(probe, keyIndexesToHash);
     Side hashedBuild = partitionByKeys(build, keyIndexesToHash);

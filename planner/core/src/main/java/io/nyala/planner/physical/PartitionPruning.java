@@ -158,7 +158,8 @@ final class PartitionPruning {
             UserFunctionKind.SCALAR,
             arguments,
             OptionalInt.empty(),
-            type);
+            type,
+            "");
     return userFunctions
         .tryEvaluate(
             workerCall, new VectorBatch(rows.size(), inputs.toArray(Vector[]::new)), context.zone())

@@ -5,6 +5,7 @@ import io.nyala.planner.fragment.NodeDetail;
 import io.nyala.planner.fragment.PhysicalRel;
 import io.nyala.planner.fragment.Placement;
 import io.nyala.planner.logical.DistributeAndSort;
+import io.nyala.planner.logical.Projection;
 import io.nyala.planner.logical.RawTableScan;
 import io.nyala.planner.logical.RelTypes;
 import io.nyala.planner.logical.RowsByGroup;
@@ -403,10 +404,7 @@ final class RelPlanner {
     List<PhysicalRel> inputs = new ArrayList<>();
     for (RelNode input : union.getInputs()) {
       PhysicalRel planned = plan(input, false);
-      List<RexNode> fields = new ArrayList<>();
-      for (int i = 0; i < input.getRowType().getFieldCount(); i++) {
-        fields.add(RexInputRef.of(i, input.getRowType()));
-      }
+      List<RexNode> fields = Projection.allFields(input);
       inputs.add(planProjection(planned, fields, union.getRowType(), planned.estimate()));
     }
     if (inputs.size() == 1) {

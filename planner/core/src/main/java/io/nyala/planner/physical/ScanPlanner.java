@@ -28,7 +28,6 @@ import io.nyala.spi.plan.PlanNode;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanColumn.Origin;
 import io.nyala.spi.source.ScanSpec;
-import io.nyala.spi.type.DataType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -126,11 +125,7 @@ final class ScanPlanner {
         || inner.node() instanceof PlanNode.ExchangeSource)) {
       return inner;
     }
-    List<Expression> columns = new ArrayList<>();
-    List<DataType> types = inner.types();
-    for (int i = 0; i < types.size(); i++) {
-      columns.add(new Expression.ColumnReference(i, types.get(i)));
-    }
+    List<Expression> columns = Expression.ColumnReference.listOf(inner.types(), 0);
     PlanNode node = new PlanNode.Project(fragments.allocateNodeId(), inner.node(), columns);
     return new PhysicalRel(node, inner.placement(), inner.estimate());
   }

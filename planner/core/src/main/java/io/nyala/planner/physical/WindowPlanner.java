@@ -7,6 +7,7 @@ import io.nyala.planner.logical.IndexedList;
 import io.nyala.planner.logical.NyalaAggregate;
 import io.nyala.planner.logical.NyalaWindowFunction;
 import io.nyala.planner.logical.RelTypes;
+import io.nyala.planner.logical.RexWalk;
 import io.nyala.planner.stats.RelEstimate;
 import io.nyala.planner.translate.LiteralTranslator;
 import io.nyala.planner.translate.RexTranslator;
@@ -35,7 +36,6 @@ import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
-import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexWindowBound;
 
 /**
@@ -86,7 +86,7 @@ final class WindowPlanner {
     Map<RexOver, Integer> resultColumnsByCall = new LinkedHashMap<>();
     Map<WindowGroup, List<RexOver>> groups = new LinkedHashMap<>();
     for (RexNode expression : project.getProjects()) {
-      for (RexOver over : findWindowCalls(expression)) {
+      for (RexOver over : RexWalk.outermost(RexOver.class, expression)) {
         if (resultColumnsByCall.put(over, -1) == null) {
           groups.computeIfAbsent(columns.windowGroupOf(over), key -> new ArrayList<>()).add(over);
         }
@@ -166,19 +166,6 @@ final class WindowPlanner {
               + ". Compute some of the window functions in a separate statement, and store the"
               + " result in a table");
     }
-  }
-
-  private static List<RexOver> findWindowCalls(RexNode expression) {
-    List<RexOver> found = new ArrayList<>();
-    expression.accept(
-        new RexShuttle() {
-          @Override
-          public RexNode visitOver(RexOver over) {
-            found.add(over);
-            return over;
-          }
-        });
-    return found;
   }
 
   /**
@@ -324,10 +311,8 @@ final class WindowPlanner {
       if (computedExpressions.size() == 0) {
         return input;
       }
-      List<Expression> expressions = new ArrayList<>();
-      for (int i = 0; i < inputColumnCount; i++) {
-        expressions.add(new ColumnReference(i, input.types().get(i)));
-      }
+      List<Expression> expressions =
+          ColumnReference.listOf(input.types().subList(0, inputColumnCount), 0);
       for (RexNode node : computedExpressions.values()) {
         names.add("$window" + (names.size() - inputColumnCount));
         expressions.add(rexTranslator.translate(node));

@@ -1,9 +1,10 @@
 package io.nyala.planner.rule;
 
+import io.nyala.planner.logical.RexWalk;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexSubQuery;
 
 /** Rewrites a tree from its leaves upwards, including the trees of its subqueries. */
@@ -20,14 +21,11 @@ public final class BottomUpRewriter {
    */
   public static RelNode rewrite(RelNode rel, UnaryOperator<RelNode> rewrite) {
     RelNode current = RelNodes.rewriteInputs(rel, input -> rewrite(input, rewrite));
-    return rewrite.apply(
-        current.accept(
-            new RexShuttle() {
-              @Override
-              public RexNode visitSubQuery(RexSubQuery subQuery) {
-                RelNode inner = rewrite(subQuery.rel, rewrite);
-                return inner == subQuery.rel ? subQuery : subQuery.clone(inner);
-              }
-            }));
+    Function<RexSubQuery, RexNode> rewritePlan =
+        subQuery -> {
+          RelNode inner = rewrite(subQuery.rel, rewrite);
+          return inner == subQuery.rel ? subQuery : subQuery.clone(inner);
+        };
+    return rewrite.apply(current.accept(RexWalk.replacing(RexSubQuery.class, rewritePlan)));
   }
 }

@@ -2,7 +2,9 @@ package io.nyala.planner.rule;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
+import io.nyala.planner.logical.Projection;
 import io.nyala.planner.logical.RelClusters;
+import io.nyala.planner.logical.RexWalk;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,10 +26,8 @@ import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexUtil;
-import org.apache.calcite.rex.RexVisitorImpl;
 import org.apache.calcite.tools.RelBuilder;
 import org.apache.calcite.tools.RelBuilderFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates relational nodes without simplifying their expressions, because Calcite's simplifier does
@@ -113,11 +113,7 @@ public final class RelNodes {
   }
 
   public static List<RexNode> fieldReferences(RelNode input) {
-    List<RexNode> fields = new ArrayList<>();
-    for (int i = 0; i < input.getRowType().getFieldCount(); i++) {
-      fields.add(fieldReference(input, i));
-    }
-    return fields;
+    return Projection.allFields(input);
   }
 
   public static RelNode join(
@@ -175,16 +171,11 @@ public final class RelNodes {
    * from the previous x, the size doubles with every projection.
    */
   public static boolean isSubstitutionSmall(RexNode rex, List<? extends RexNode> replacements) {
-    long[] growth = {0};
-    rex.accept(
-        new RexVisitorImpl<@Nullable Void>(true) {
-          @Override
-          public @Nullable Void visitInputRef(RexInputRef reference) {
-            growth[0] += replacements.get(reference.getIndex()).nodeCount() - 1;
-            return null;
-          }
-        });
-    return growth[0] <= MAX_NODES_ADDED_BY_SUBSTITUTION;
+    long growth = 0;
+    for (RexInputRef reference : RexWalk.outermost(RexInputRef.class, rex)) {
+      growth += replacements.get(reference.getIndex()).nodeCount() - 1;
+    }
+    return growth <= MAX_NODES_ADDED_BY_SUBSTITUTION;
   }
 
   /** Replaces each field reference by the expression at that position in {@code replacements}. */
@@ -202,13 +193,7 @@ public final class RelNodes {
 
   /** Replaces each field reference by the expression that the function returns for it. */
   static RexNode replaceFields(RexNode rex, Function<RexInputRef, RexNode> replacement) {
-    return rex.accept(
-        new RexShuttle() {
-          @Override
-          public RexNode visitInputRef(RexInputRef reference) {
-            return replacement.apply(reference);
-          }
-        });
+    return rex.accept(RexWalk.replacing(RexInputRef.class, replacement));
   }
 
   private static final class RetypingShuttle extends RexShuttle {

@@ -1,15 +1,13 @@
 package io.nyala.planner.rule;
 
+import io.nyala.planner.logical.RexWalk;
 import io.nyala.planner.logical.SecureScan;
 import io.nyala.planner.logical.SingleValueAggregate;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Aggregate;
 import org.apache.calcite.rel.core.AggregateCall;
 import org.apache.calcite.rel.core.Sort;
-import org.apache.calcite.rex.RexCall;
-import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
-import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 
@@ -38,28 +36,12 @@ public final class UnstableRows {
     if (rel instanceof Aggregate aggregate) {
       return aggregate.getAggCallList().stream().anyMatch(UnstableRows::canDependOnOrder);
     }
-    boolean[] found = {false};
-    rel.accept(
-        new RexShuttle() {
-          @Override
-          public RexNode visitCall(RexCall call) {
-            found[0] |= !call.getOperator().isDeterministic();
-            return super.visitCall(call);
-          }
-
-          @Override
-          public RexNode visitOver(RexOver over) {
-            found[0] = true;
-            return over;
-          }
-
-          @Override
-          public RexNode visitSubQuery(RexSubQuery subQuery) {
-            found[0] |= containsUnstableNode(subQuery.rel);
-            return super.visitSubQuery(subQuery);
-          }
-        });
-    return found[0];
+    return RexWalk.callsOf(rel).stream()
+        .anyMatch(
+            call ->
+                call instanceof RexSubQuery subQuery
+                    ? containsUnstableNode(subQuery.rel)
+                    : call instanceof RexOver || !call.getOperator().isDeterministic());
   }
 
   private static boolean canDependOnOrder(AggregateCall call) {

@@ -1,13 +1,14 @@
 package io.nyala.planner.rule;
 
-import java.util.ArrayList;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import io.nyala.planner.logical.RexWalk;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
-import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
@@ -42,16 +43,6 @@ final class WindowPartitions {
   }
 
   private static List<RexOver> findWindowCalls(Project project) {
-    List<RexOver> functions = new ArrayList<>();
-    RexShuttle collector =
-        new RexShuttle() {
-          @Override
-          public RexNode visitOver(RexOver over) {
-            functions.add(over);
-            return super.visitOver(over);
-          }
-        };
-    project.getProjects().forEach(expression -> expression.accept(collector));
-    return functions;
+    return Lists.newArrayList(Iterables.filter(RexWalk.callsOf(project), RexOver.class));
   }
 }

@@ -100,14 +100,7 @@ public final class PlanTemplate {
       Long constant = (Long) ((Literal) call.arguments().get(0)).value();
       return new Literal(call.type(), values.get(Math.toIntExact(constant)));
     }
-    List<Expression> children = new ArrayList<>();
-    boolean changed = false;
-    for (Expression child : expression.children()) {
-      Expression filled = fill(child, values);
-      changed |= filled != child;
-      children.add(filled);
-    }
-    return changed ? ConstantFolder.withChildren(expression, children) : expression;
+    return ConstantFolder.rewriteChildren(expression, child -> fill(child, values));
   }
 
   /** Applies a change to the expressions of all nodes that can contain placeholders. */

@@ -1,5 +1,6 @@
 package io.nyala.planner.verify;
 
+import io.nyala.planner.logical.RexWalk;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression;
@@ -10,8 +11,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import org.apache.calcite.rel.RelNode;
-import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexSubQuery;
 
 /**
@@ -47,15 +46,7 @@ public final class PlanDepthLimits {
    * @throws NyalaException STATEMENT_TOO_LARGE
    */
   public static void checkSubqueryCount(RelNode rel) {
-    List<RexSubQuery> subqueries = new ArrayList<>();
-    rel.accept(
-        new RexShuttle() {
-          @Override
-          public RexNode visitSubQuery(RexSubQuery subquery) {
-            subqueries.add(subquery);
-            return subquery;
-          }
-        });
+    List<RexSubQuery> subqueries = RexWalk.subqueriesOf(rel);
     if (subqueries.size() > MAX_SUBQUERIES) {
       // Equal subqueries are computed only once.
       int distinctCount = new HashSet<>(subqueries).size();

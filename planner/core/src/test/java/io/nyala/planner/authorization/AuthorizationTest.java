@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.planner.analyzer.Analysis;
 import io.nyala.planner.context.PlannerContext;
+import io.nyala.planner.context.UserFunctionCatalog;
 import io.nyala.planner.logical.SecureScan;
 import io.nyala.planner.parser.Statement;
 import io.nyala.planner.testing.PlannerFixture;
@@ -22,6 +23,7 @@ import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.calcite.rel.RelHomogeneousShuttle;
@@ -615,7 +617,9 @@ class AuthorizationTest {
             own.constants(),
             own.settings(),
             own.catalog(),
-            own.accessControl());
+            own.accessControl(),
+            UserFunctionCatalog.NONE,
+            Optional.empty());
     RelNode root = fixture.planner().analyze(fixture.planner().parse(text), context).root();
     String inner =
         scans(root).stream()

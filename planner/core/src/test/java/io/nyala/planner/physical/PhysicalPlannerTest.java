@@ -102,7 +102,8 @@ class PhysicalPlannerTest {
             false,
             StatisticsSpec.NONE,
             Optional.empty(),
-            KindDetails.PLAIN);
+            KindDetails.PLAIN,
+            Map.of());
     OptimizerContext context =
         new OptimizerContext(
             catalog,

@@ -100,6 +100,7 @@ class PlanFilesTest {
                   OptionalLong.of(0),
                   OptionalDouble.empty(),
                   Optional.empty(),
+                  Optional.empty(),
                   Optional.empty()));
         }
         catalog.statistics(

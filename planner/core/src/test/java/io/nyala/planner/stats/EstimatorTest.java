@@ -39,7 +39,8 @@ class EstimatorTest {
         OptionalLong.of(nulls),
         OptionalDouble.empty(),
         Optional.of(low),
-        Optional.of(high));
+        Optional.of(high),
+        Optional.empty());
   }
 
   private static TableStatistics table(long rows, Map<String, ColumnStatistics> columns) {
@@ -65,7 +66,8 @@ class EstimatorTest {
                         OptionalLong.of(0),
                         OptionalDouble.empty(),
                         Optional.of(new TimestampValue(0, 0)),
-                        Optional.of(new TimestampValue(90 * 86_400L, 0))),
+                        Optional.of(new TimestampValue(90 * 86_400L, 0)),
+                        Optional.empty()),
                     "birthday",
                     column(20_000, 0, -10_000, 15_000))))
         .statistics(

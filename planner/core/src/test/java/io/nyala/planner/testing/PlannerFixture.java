@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
@@ -112,7 +113,8 @@ public final class PlannerFixture {
         settings,
         catalog,
         accessControl,
-        functions);
+        functions,
+        Optional.empty());
   }
 
   /** Analyses a statement in the name of a user. */

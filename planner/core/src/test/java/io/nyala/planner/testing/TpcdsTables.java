@@ -101,7 +101,8 @@ public final class TpcdsTables {
         OptionalLong.of(Long.parseLong(cells[3])),
         OptionalDouble.empty(),
         cells.length > 5 ? Optional.of(literal(type, cells[4])) : Optional.empty(),
-        cells.length > 5 ? Optional.of(literal(type, cells[5])) : Optional.empty());
+        cells.length > 5 ? Optional.of(literal(type, cells[5])) : Optional.empty(),
+        Optional.empty());
   }
 
   /** A value of the generator's text in the class of literals. */

@@ -157,7 +157,8 @@ public final class TpchStatistics {
               OptionalLong.of(0),
               OptionalDouble.of(spec.length()),
               ranged ? Optional.of(spec.low()) : Optional.empty(),
-              ranged ? Optional.of(spec.high()) : Optional.empty()));
+              ranged ? Optional.of(spec.high()) : Optional.empty(),
+              Optional.empty()));
     }
     catalog.statistics(
         name, new TableStatistics(OptionalLong.of(rows), OptionalLong.empty(), statistics));

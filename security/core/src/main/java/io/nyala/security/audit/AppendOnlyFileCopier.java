@@ -1,6 +1,7 @@
 package io.nyala.security.audit;
 
 import io.nyala.spi.error.DistinctExceptionOutputStream;
+import io.nyala.spi.session.Backoff;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
@@ -171,11 +171,8 @@ final class AppendOnlyFileCopier {
   }
 
   private static void pauseForLeaseRecovery() throws IOException {
-    try {
-      TimeUnit.MILLISECONDS.sleep(LEASE_RECOVERY_PAUSE_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("Interrupted while waiting for the NameNode to close a file", e);
+    if (!Backoff.tryPause(LEASE_RECOVERY_PAUSE_MILLIS)) {
+      throw new IOException("Interrupted while waiting for the NameNode to close a file");
     }
   }
 

@@ -7,17 +7,16 @@ import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.TrustStores;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * Reads and validates the LDAP settings that {@link LdapKeys} declares. Refuses settings that
@@ -99,16 +98,9 @@ final class LdapSettings {
       if (file.isEmpty()) {
         return SSLContext.getDefault().getSocketFactory();
       }
-      KeyStore store = KeyStore.getInstance("PKCS12");
       try (InputStream in = Files.newInputStream(Path.of(file))) {
-        store.load(in, null);
+        return TrustStores.clientContext(TrustStores.readPkcs12(in)).getSocketFactory();
       }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(store);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context.getSocketFactory();
     } catch (IOException | GeneralSecurityException e) {
       throw invalidConfigurationError(
           LdapKeys.TRUST_STORE, file + " cannot be read: " + e.getMessage());

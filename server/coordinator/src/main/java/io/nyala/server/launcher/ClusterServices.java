@@ -262,7 +262,7 @@ final class ClusterServices implements AutoCloseable {
     return component;
   }
 
-  private static void closeQuietly(AutoCloseable component) {
+  static void closeQuietly(AutoCloseable component) {
     try {
       component.close();
     } catch (Exception e) {

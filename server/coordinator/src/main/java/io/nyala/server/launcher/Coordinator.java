@@ -774,12 +774,7 @@ public final class Coordinator implements AutoCloseable {
   /** Empties a stack of components and closes each. A failure is only logged. */
   static void closeAll(Deque<AutoCloseable> components) {
     while (!components.isEmpty()) {
-      AutoCloseable part = components.pop();
-      try {
-        part.close();
-      } catch (Exception e) {
-        LOG.warn("{} did not close cleanly", part.getClass().getSimpleName(), e);
-      }
+      ClusterServices.closeQuietly(components.pop());
     }
   }
 }

@@ -10,13 +10,11 @@ import io.nyala.storage.hdfs.DirectoryAccessAudit;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.security.HadoopKerberosName;
@@ -185,10 +183,7 @@ final class WarehouseCheck {
   }
 
   private static Set<String> parseList(SiteConfiguration configuration, ConfigKey<String> key) {
-    return Arrays.stream(configuration.get(key).split(",", -1))
-        .map(String::strip)
-        .filter(name -> !name.isEmpty())
-        .collect(Collectors.toCollection(HashSet::new));
+    return new HashSet<>(configuration.getList(key));
   }
 
   /**

@@ -8,6 +8,7 @@ import io.nyala.security.authentication.LoginTokens;
 import io.nyala.security.kerberos.IdentityResolver;
 import io.nyala.security.ranger.PolicyEnforcement;
 import io.nyala.server.access.MonitoringAccess;
+import io.nyala.server.ddl.inspect.DependentViews;
 import io.nyala.server.ddl.inspect.VisibleTables;
 import io.nyala.server.history.QueryHistory;
 import io.nyala.server.http.HttpKeys;
@@ -93,7 +94,8 @@ final class WebServices {
             policies.privilegeStore().inspection(),
             access,
             storage.catalog().metastore(),
-            contents)
+            contents,
+            new DependentViews(storage.catalog().metastore()))
         .addTo(routes);
   }
 

@@ -20,6 +20,7 @@ import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.workload.PoolShare;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.hdfs.Locations;
@@ -82,7 +83,8 @@ class LoadStatementTest {
   private LoadStatement load(String path) {
     UserIdentity alice = new UserIdentity("alice", "alice@R", Set.of(), "127.0.0.1");
     Session session =
-        new SessionRegistry(new SessionLimits(1, 1, Duration.ZERO), Clock.systemUTC(), closed -> {})
+        new SessionRegistry(
+                new SessionLimits(1, 1, Duration.ZERO, Set.of()), Clock.systemUTC(), closed -> {})
             .open(alice, 1);
     StatementContext context =
         new StatementContext(
@@ -92,7 +94,8 @@ class LoadStatementTest {
             catalog,
             new Locations(URI.create("file:///"), List.of()),
             location -> List.of(),
-            storage.hdfs()::findBelow);
+            storage.hdfs()::findBelow,
+            PoolShare.NONE);
     String text = "load data inpath '" + directory + path + "' into table t";
     return new LoadStatement(
         storage.catalog(),

@@ -258,7 +258,8 @@ final class StatementProbe implements AutoCloseable {
     UserIdentity admin =
         new UserIdentity(TestAccessControl.ADMIN, "admin@R", Set.of(), "127.0.0.1");
     StatementSession session =
-        new SessionRegistry(new SessionLimits(1, 1, Duration.ZERO), Clock.systemUTC(), closed -> {})
+        new SessionRegistry(
+                new SessionLimits(1, 1, Duration.ZERO, Set.of()), Clock.systemUTC(), closed -> {})
             .open(admin, 1);
     session
         .definitions()
@@ -273,7 +274,8 @@ final class StatementProbe implements AutoCloseable {
             new FileSystemConfig(List.of("hdfs://nyala"), List.of(), List.of()),
             List.of()),
         location -> List.of(),
-        (location, wanted) -> Optional.empty());
+        (location, wanted) -> Optional.empty(),
+        PoolShare.NONE);
   }
 
   /** Nothing is run. */
@@ -302,7 +304,7 @@ final class StatementProbe implements AutoCloseable {
       UserIdentity other = new UserIdentity("other", "other@R", Set.of(), "127.0.0.1");
       return Optional.of(
           new SessionRegistry(
-                  new SessionLimits(1, 1, Duration.ZERO), Clock.systemUTC(), closed -> {})
+                  new SessionLimits(1, 1, Duration.ZERO, Set.of()), Clock.systemUTC(), closed -> {})
               .open(other, 1));
     }
 

@@ -64,7 +64,8 @@ public final class FilesAsTable {
         context.settings(),
         new ExtendedCatalog(context.catalog()),
         new ExemptTablesAccess(context.accessControl(), this::isThisTable),
-        context.userFunctions());
+        context.userFunctions(),
+        Optional.empty());
   }
 
   private boolean isThisTable(TableName name) {

@@ -2,9 +2,9 @@ package io.nyala.server.batch;
 
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.merge.FileMerges;
+import io.nyala.server.merge.WorkloadListener;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ExecutionListener;
-import io.nyala.server.statement.QueryProgress;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.statement.StatementSession;
@@ -19,6 +19,7 @@ import io.nyala.spi.source.WrittenFile;
 import io.nyala.storage.compaction.CompactionWorkers;
 import io.nyala.storage.partition.DataFile;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -41,18 +42,7 @@ public record BatchFileMerger(
    * resource pool.
    */
   private static final ExecutionListener NON_WAITING_LISTENER =
-      new ExecutionListener() {
-        @Override
-        public void log(String line) {}
-
-        @Override
-        public void progress(QueryProgress progress) {}
-
-        @Override
-        public boolean mayWaitForPool() {
-          return false;
-        }
-      };
+      new WorkloadListener(Optional.empty(), false);
 
   /**
    * A batch whose rows have been committed to the target table.

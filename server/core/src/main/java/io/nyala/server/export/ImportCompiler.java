@@ -165,14 +165,7 @@ final class ImportCompiler {
             ? parameters.getOrDefault(BUCKETING_VERSION, "1")
             : "2");
     TableImport tableImport =
-        new TableImport(
-            catalog,
-            catalogEditor,
-            locks,
-            rollbacks,
-            hdfs,
-            runner,
-            scope,
+        createImport(
             source,
             keepsFilesUnchanged ? Optional.empty() : analyzeRewriteQuery(source, table.name(), ""));
     return tableImport.compileIntoNewTable(table.withParameters(parameters), isInPlace);
@@ -211,14 +204,7 @@ final class ImportCompiler {
             && source.hasFilesCompatibleWith(
                 table.storage().withTableParameters(table.parameters()));
     String insert = "INSERT INTO " + quoteName(context.qualify(name)) + " ";
-    return new TableImport(
-            catalog,
-            catalogEditor,
-            locks,
-            rollbacks,
-            hdfs,
-            runner,
-            scope,
+    return createImport(
             source,
             keepsFilesUnchanged
                 ? Optional.empty()
@@ -266,5 +252,11 @@ final class ImportCompiler {
             + ": "
             + reason
             + ". Import into a new table");
+  }
+
+  private TableImport createImport(
+      ImportSource source, Optional<RowRewriter.AnalyzedRewriteQuery> rewrite) {
+    return new TableImport(
+        catalog, catalogEditor, locks, rollbacks, hdfs, runner, scope, source, rewrite);
   }
 }

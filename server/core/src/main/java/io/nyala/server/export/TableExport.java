@@ -6,7 +6,6 @@ import io.nyala.planner.parser.TableExportStatement.ExportTable;
 import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
-import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.write.OpenTarget;
@@ -251,11 +250,6 @@ final class TableExport implements CompiledStatement {
         + quoteName(nameInStatement)
         + " WHERE "
         + String.join(" AND ", conditions);
-  }
-
-  @Override
-  public Optional<ResultSchema> schema() {
-    return Optional.empty();
   }
 
   /** Returns true: an export may always be retried, because a failed export leaves no files. */

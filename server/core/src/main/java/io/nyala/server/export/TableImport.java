@@ -2,7 +2,6 @@ package io.nyala.server.export;
 
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
-import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.write.CommitPoint;
@@ -356,11 +355,6 @@ final class TableImport {
   private CompiledStatement statementWithImportLock(
       TableName table, Consumer<CancellationToken> action) {
     return new CompiledStatement() {
-      @Override
-      public Optional<ResultSchema> schema() {
-        return Optional.empty();
-      }
-
       @Override
       public long run(ResultConsumer consumer, CancellationToken cancellation) {
         cancellation.check();

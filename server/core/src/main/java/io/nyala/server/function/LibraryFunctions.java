@@ -1,13 +1,9 @@
 package io.nyala.server.function;
 
 import io.nyala.spi.function.UserFunction;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.nyala.spi.process.BundledFiles;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -23,17 +19,13 @@ public final class LibraryFunctions {
   private LibraryFunctions() {}
 
   private static Map<String, String> readClassNames() {
-    try (InputStream in = LibraryFunctions.class.getResourceAsStream("hive-library.txt")) {
-      Map<String, String> classes = new TreeMap<>();
-      new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> !line.startsWith("#"))
-          .map(line -> line.split(" ", 2))
-          .forEach(nameAndClass -> classes.put(nameAndClass[0], nameAndClass[1]));
-      return classes;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Map<String, String> classes = new TreeMap<>();
+    BundledFiles.readText(LibraryFunctions.class, "hive-library.txt")
+        .lines()
+        .filter(line -> !line.startsWith("#"))
+        .map(line -> line.split(" ", 2))
+        .forEach(nameAndClass -> classes.put(nameAndClass[0], nameAndClass[1]));
+    return classes;
   }
 
   public static List<String> names() {

@@ -9,7 +9,6 @@ import io.nyala.server.batch.CommitListener;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
-import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -20,7 +19,6 @@ import io.nyala.spi.source.WrittenFile;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,11 +111,6 @@ final class LandingRun implements CompiledStatement {
 
   private static boolean containsTable(List<ReadTable> tables, TableName name) {
     return tables.stream().anyMatch(table -> table.name().equals(name));
-  }
-
-  @Override
-  public Optional<ResultSchema> schema() {
-    return Optional.empty();
   }
 
   @Override

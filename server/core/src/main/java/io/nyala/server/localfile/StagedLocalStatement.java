@@ -2,10 +2,8 @@ package io.nyala.server.localfile;
 
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
-import io.nyala.server.statement.ResultSchema;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.load.UploadDirectory;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -40,11 +38,6 @@ final class StagedLocalStatement implements CompiledStatement {
   /** Returns this statement, or in a rehearsal the statement that stands in for it. */
   CompiledStatement unlessRehearsed() {
     return checked instanceof Rehearsed ? checked : rehearsedAs(() -> {});
-  }
-
-  @Override
-  public Optional<ResultSchema> schema() {
-    return Optional.empty();
   }
 
   @Override

@@ -1,13 +1,8 @@
 package io.nyala.server.option;
 
-import static java.util.Objects.requireNonNull;
-
 import io.nyala.server.option.ImpalaOption.Effect;
+import io.nyala.spi.process.BundledFiles;
 import io.nyala.spi.session.SqlDialect;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -195,14 +190,10 @@ public record ImpalaOptions(Function<String, @Nullable String> values) {
   }
 
   private static Set<String> readNames() {
-    try (InputStream in = ImpalaOptions.class.getResourceAsStream("impala-options.txt")) {
-      return new String(requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> !line.startsWith("#"))
-          .flatMap(line -> Arrays.stream(line.split(" ", -1)))
-          .collect(Collectors.toUnmodifiableSet());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return BundledFiles.readText(ImpalaOptions.class, "impala-options.txt")
+        .lines()
+        .filter(line -> !line.startsWith("#"))
+        .flatMap(line -> Arrays.stream(line.split(" ", -1)))
+        .collect(Collectors.toUnmodifiableSet());
   }
 }

@@ -7,17 +7,16 @@ import io.nyala.planner.explain.PlanPrinter;
 import io.nyala.planner.explain.PlanPrinter.Format;
 import io.nyala.planner.parser.Statement.ExplainKind;
 import io.nyala.planner.plan.PlannedQuery;
+import io.nyala.semantics.vector.Literals;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.ResultSchema.ResultColumn;
+import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
-import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.VectorBatch;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -113,19 +112,9 @@ final class ExplainStatement implements CompiledStatement {
   @Override
   public long run(ResultConsumer consumer, CancellationToken cancellation) {
     cancellation.check();
-    int size = lines.size();
-    int[] starts = new int[size];
-    int[] lengths = new int[size];
-    ByteArrayOutputStream data = new ByteArrayOutputStream();
-    for (int i = 0; i < size; i++) {
-      byte[] bytes = lines.get(i).getBytes(StandardCharsets.UTF_8);
-      starts[i] = data.size();
-      lengths[i] = bytes.length;
-      data.writeBytes(bytes);
-    }
-    if (size > 0) {
-      consumer.accept(
-          new VectorBatch(size, new BytesVector(size, null, data.toByteArray(), starts, lengths)));
+    List<Literal> values = lines.stream().map(line -> new Literal(DataType.STRING, line)).toList();
+    if (!values.isEmpty()) {
+      consumer.accept(new VectorBatch(values.size(), Literals.toVector(DataType.STRING, values)));
     }
     return -1;
   }

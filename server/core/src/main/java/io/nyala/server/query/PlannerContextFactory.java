@@ -14,6 +14,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** Creates the planner's context for a statement: session, policies, time and functions. */
@@ -56,7 +57,8 @@ record PlannerContextFactory(
                 context.access().identity().user(),
                 context.access().identity().groups(),
                 random.nextLong(),
-                context.pool()),
+                context.pool(),
+                Set.of()),
             values,
             context.snapshot(),
             context.accessControl(),

@@ -3,6 +3,7 @@ package io.nyala.server.query;
 import io.nyala.planner.Planner;
 import io.nyala.planner.analyzer.table.PolicyDraft;
 import io.nyala.planner.context.PlannerContext;
+import io.nyala.planner.context.UserFunctionCatalog;
 import io.nyala.planner.parser.DefinitionStatement.TableConstraint;
 import io.nyala.planner.parser.Macro;
 import io.nyala.server.ddl.task.ExpressionChecks;
@@ -38,7 +39,9 @@ record PlannerExpressionChecks(Planner planner, PlannerContextFactory plannerCon
             session.constants(),
             session.settings(),
             session.catalog(),
-            session.accessControl());
+            session.accessControl(),
+            UserFunctionCatalog.NONE,
+            Optional.empty());
     // The user's own privileges come first, so that no later error reveals a table or column.
     planner.validatePolicy(draft, Optional.empty(), author);
     planner.validatePolicy(draft, Optional.of(new Editor(context.user(), true)), author);

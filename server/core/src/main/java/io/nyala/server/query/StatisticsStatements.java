@@ -397,7 +397,8 @@ public final class StatisticsStatements {
         false,
         spec,
         Optional.empty(),
-        KindDetails.PLAIN);
+        KindDetails.PLAIN,
+        Map.of());
   }
 
   private void storeStatistics(

@@ -3,7 +3,6 @@ package io.nyala.server.query;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.ResultConsumer;
-import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementSession;
 import io.nyala.server.upload.StatementUpload;
@@ -14,7 +13,6 @@ import io.nyala.storage.load.SourceFiles.SourceFile;
 import io.nyala.storage.load.UploadDirectories;
 import io.nyala.storage.load.UploadDirectory;
 import io.nyala.storage.local.LocalDirectories;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -96,11 +94,6 @@ final class UploadingStatement implements CompiledStatement {
   /** Sets how the statement is compiled once its files have arrived. */
   void setSecondCompilation(Supplier<CompiledStatement> compilation) {
     secondCompilation = compilation;
-  }
-
-  @Override
-  public Optional<ResultSchema> schema() {
-    return Optional.empty();
   }
 
   @Override

@@ -12,7 +12,6 @@ import io.nyala.server.query.InsertRunner.PlannedWrite;
 import io.nyala.server.query.InsertRunner.WriteSource;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
-import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.write.CommitPoint;
 import io.nyala.server.write.NewFileSettings;
@@ -516,11 +515,6 @@ record WriteStatements(
       PrivilegeCheck privilegeCheck, int maxAttempts, WriteAction action) {
     CommitPoint commitPoint = new CommitPoint();
     return new CompiledStatement() {
-      @Override
-      public Optional<ResultSchema> schema() {
-        return Optional.empty();
-      }
-
       @Override
       public long run(ResultConsumer consumer, CancellationToken cancellation) {
         cancellation.check();

@@ -19,7 +19,9 @@ public interface CompiledStatement {
    * Returns the schema of the result; empty if the statement has no result set. The schema is known
    * before the statement runs.
    */
-  Optional<ResultSchema> schema();
+  default Optional<ResultSchema> schema() {
+    return Optional.empty();
+  }
 
   /**
    * Runs the statement to its end on the calling thread; may block.

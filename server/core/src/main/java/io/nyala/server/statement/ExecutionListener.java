@@ -15,14 +15,7 @@ import java.util.Optional;
  * progress bar that the client shows. May be called from several threads.
  */
 public interface ExecutionListener {
-  ExecutionListener NONE =
-      new ExecutionListener() {
-        @Override
-        public void log(String line) {}
-
-        @Override
-        public void progress(QueryProgress progress) {}
-      };
+  ExecutionListener NONE = line -> {};
 
   /**
    * Receives a line for the operation log. The line must not contain literals from the statement or
@@ -30,7 +23,7 @@ public interface ExecutionListener {
    */
   void log(String line);
 
-  void progress(QueryProgress progress);
+  default void progress(QueryProgress progress) {}
 
   /** Sends a warning to the client. The rules of {@link #log} apply to its text. */
   default void warn(String warning) {

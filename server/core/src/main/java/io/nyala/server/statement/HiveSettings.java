@@ -1,9 +1,6 @@
 package io.nyala.server.statement;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.nyala.spi.process.BundledFiles;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.TemporalUnit;
@@ -108,18 +105,10 @@ public final class HiveSettings {
 
   private static Map<String, HiveSetting> readSettings() {
     Map<String, HiveSetting> settings = new LinkedHashMap<>();
-    try (InputStream table = HiveSettings.class.getResourceAsStream(SETTINGS_RESOURCE)) {
-      if (table == null) {
-        throw new IllegalStateException(
-            "The resource " + SETTINGS_RESOURCE + " is missing from the jar. Build Nyala again");
-      }
-      new String(table.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .map(HiveSettings::parseSetting)
-          .forEach(setting -> settings.put(setting.key(), setting));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    BundledFiles.readText(HiveSettings.class, SETTINGS_RESOURCE)
+        .lines()
+        .map(HiveSettings::parseSetting)
+        .forEach(setting -> settings.put(setting.key(), setting));
     return settings;
   }
 

@@ -66,28 +66,6 @@ public record StatementContext(
 
   private static final String DEFAULT_DATABASE = "default";
 
-  /**
-   * Creates the context of a statement that is planned for the executors with the default label.
-   */
-  public StatementContext(
-      StatementSession session,
-      AccessContext access,
-      AccessControl accessControl,
-      CatalogSnapshot snapshot,
-      Locations locations,
-      TableFinder overlappingTables,
-      PathFinder pathFinder) {
-    this(
-        session,
-        access,
-        accessControl,
-        snapshot,
-        locations,
-        overlappingTables,
-        pathFinder,
-        PoolShare.NONE);
-  }
-
   /** Searches a directory and everything below it. */
   @FunctionalInterface
   public interface PathFinder {

@@ -21,16 +21,6 @@ public record WatchedStatement(
     long startedAtMillis,
     StatementWorkload workload,
     LiveStatement live) {
-  /** Describes a statement that has no session. */
-  public WatchedStatement(
-      String queryId,
-      UserIdentity identity,
-      String database,
-      String text,
-      long startedAtMillis,
-      StatementWorkload workload) {
-    this(queryId, identity, database, text, startedAtMillis, workload, LiveStatement.NONE);
-  }
 
   /** Describes a statement that runs in its user's personal pool. */
   public WatchedStatement(
@@ -41,6 +31,7 @@ public record WatchedStatement(
         database,
         text,
         startedAtMillis,
-        StatementWorkload.inPersonalPool(identity.user()));
+        StatementWorkload.inPersonalPool(identity.user()),
+        LiveStatement.NONE);
   }
 }

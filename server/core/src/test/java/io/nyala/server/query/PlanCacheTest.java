@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nyala.planner.analyzer.Analysis;
 import io.nyala.planner.context.MaterializedViewTrust;
 import io.nyala.planner.context.PlannerContext;
+import io.nyala.planner.context.UserFunctionCatalog;
 import io.nyala.planner.parser.MaterializedViewStatement.CreateMaterializedView;
 import io.nyala.planner.physical.OptimizerSettings;
 import io.nyala.planner.plan.PlannedQuery;
@@ -81,7 +82,9 @@ class PlanCacheTest {
             3),
         first.settings(),
         first.catalog(),
-        first.accessControl());
+        first.accessControl(),
+        UserFunctionCatalog.NONE,
+        Optional.empty());
   }
 
   private Optional<PlanCache.Entry> again(String text) {

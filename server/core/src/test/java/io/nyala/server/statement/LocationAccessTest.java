@@ -14,6 +14,7 @@ import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.security.TablePolicy;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.workload.PoolShare;
 import io.nyala.storage.config.FileSystemConfig;
 import io.nyala.storage.hdfs.Locations;
 import java.net.URI;
@@ -43,7 +44,8 @@ class LocationAccessTest {
               Stream.of("hdfs://cluster/open/data/a", "hdfs://cluster/open/data/closed")
                   .filter(path -> path.startsWith(location + "/"))
                   .filter(wanted)
-                  .findFirst());
+                  .findFirst(),
+          PoolShare.NONE);
 
   @ParameterizedTest
   @ValueSource(
@@ -107,7 +109,8 @@ class LocationAccessTest {
             null,
             new Locations(site, new FileSystemConfig(List.of(), List.of(), mounts), List.of()),
             location -> List.of(),
-            (location, wanted) -> Optional.empty());
+            (location, wanted) -> Optional.empty(),
+            PoolShare.NONE);
     assertThatThrownBy(() -> mounted.authorizeLocation("/open/a/x")).hasMessageContaining("denied");
     assertThatThrownBy(
             () -> mounted.requireLocationAccess(AccessAction.READ, "hdfs://cluster/open/a"))

@@ -15,6 +15,7 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.SecurableObject.GlobalObject;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.workload.PoolShare;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,8 @@ final class StatementTableTest {
             null,
             null,
             location -> List.of(),
-            null);
+            null,
+            PoolShare.NONE);
     StatementScope scope = new StatementScope(context, null, ExecutionListener.NONE);
     assertThatThrownBy(() -> table.compile(scope, statement))
         .hasMessageContaining(message)

@@ -38,6 +38,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
+import io.nyala.spi.workload.PoolShare;
 import io.nyala.storage.hdfs.Locations;
 import java.io.IOException;
 import java.net.URI;
@@ -79,7 +80,7 @@ final class GrantLab implements AutoCloseable {
                   + " tblproperties ('nyala.tags.card' = 'CARD')");
   private final SessionRegistry registry =
       new SessionRegistry(
-          new SessionLimits(100, 100, Duration.ZERO), Clock.systemUTC(), session -> {});
+          new SessionLimits(100, 100, Duration.ZERO, Set.of()), Clock.systemUTC(), session -> {});
   private final Map<String, Session> sessions = new HashMap<>();
 
   GrantLab(Path directory, boolean withRanger) throws Exception {
@@ -145,7 +146,8 @@ final class GrantLab implements AutoCloseable {
             catalog,
             new Locations(URI.create("hdfs://cluster"), List.of()),
             location -> List.of(),
-            (location, wanted) -> Optional.empty());
+            (location, wanted) -> Optional.empty(),
+            PoolShare.NONE);
     CompiledStatement compiled =
         statements.compile(new StatementScope(context, null, listener), parser.parse(text));
     List<String> rows = new ArrayList<>();

@@ -16,6 +16,7 @@ import io.nyala.server.lineage.LineageEvents;
 import io.nyala.server.metrics.ServerMetrics;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.server.usage.TenantStorage;
+import io.nyala.server.watch.LiveStatement;
 import io.nyala.server.watch.StatementWatch;
 import io.nyala.server.watch.WatchedStatement;
 import io.nyala.server.workload.StatementWorkload;
@@ -26,6 +27,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.tenant.StorageUsage;
 import io.nyala.spi.tenant.Tenant;
 import io.nyala.storage.metastore.client.MetastoreAddress;
@@ -85,7 +87,16 @@ final class MetricsEndpointTest {
     metrics.registerClientGauges(() -> 4, () -> Map.of("thrift", 5));
     OptionalLong limit = OptionalLong.of(9);
     Tenant tenant =
-        new Tenant("sales", List.of(), limit, limit, Optional.empty(), List.of(), List.of());
+        new Tenant(
+            "sales",
+            List.of(),
+            limit,
+            limit,
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            Instant.EPOCH,
+            SqlDialect.HIVE);
     StorageUsage.Sample usage = new StorageUsage.Sample(Instant.EPOCH, 7, 1);
     metrics.registerStuckCommits(() -> 0);
     metrics.registerStorageGauges(
@@ -231,7 +242,8 @@ final class MetricsEndpointTest {
         new StatementWorkload(
             POOLS, new PoolRequest(user, Set.of(group), "", ""), "", warning -> {});
     return metrics.watch(
-        new WatchedStatement("the-query", identity, "default", "", 1_000, workload));
+        new WatchedStatement(
+            "the-query", identity, "default", "", 1_000, workload, LiveStatement.NONE));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.nyala.server.thrift;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.security.identity.AuthenticatedName;
 import io.nyala.server.operation.OperationLimits;
 import io.nyala.server.statement.CompiledStatement;
@@ -18,6 +19,7 @@ import io.nyala.spi.vector.VectorBatch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -123,7 +125,8 @@ final class AbandonedFetchTest {
                 new TestEndpoint(
                     (session, queryId, text, listener) -> new PausingNumbers(resumed),
                     new TestEndpoint.SmallCatalog(),
-                    new OperationLimits(1_000, 1 << 20, 10, 10),
+                    new OperationLimits(
+                        1_000, 1 << 20, 10, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER),
                     store));
     TCLIService.Client client = both.first.httpClient("alice", ADDRESS);
     session =

@@ -2,6 +2,7 @@ package io.nyala.server.thrift;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.server.operation.OperationLimits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -153,7 +154,9 @@ final class JdbcClientsTest {
   @ValueSource(strings = {"3.1.3", "4.0.1"})
   void driversCancelACompilationAndGetItsLateResults(String version) throws Exception {
     try (TestEndpoint early =
-        new TestEndpoint(new OperationLimits(1 << 20, 1 << 20, 10, 10, 100, Duration.ZERO))) {
+        new TestEndpoint(
+            new OperationLimits(
+                1 << 20, 1 << 20, 10, 10, 100, Duration.ZERO, Pools.ONE_PER_USER))) {
       String url = url("").replace(":" + endpoint.port(), ":" + early.port());
       assertThat(
               client.run(

@@ -2,18 +2,21 @@ package io.nyala.server.thrift;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.engine.memory.MemoryPool;
 import io.nyala.security.audit.LoginAudit;
 import io.nyala.security.kerberos.GroupProvider;
 import io.nyala.security.kerberos.IdentityResolver;
 import io.nyala.security.kerberos.PrincipalMapping;
 import io.nyala.security.kerberos.ProxyRules;
+import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.metadata.MetadataService;
 import io.nyala.server.operation.OperationLimits;
 import io.nyala.server.operation.OperationService;
 import io.nyala.server.operation.ResultMemory;
 import io.nyala.server.session.SessionLimits;
 import io.nyala.server.session.SessionRegistry;
+import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.time.Clock;
@@ -66,12 +69,15 @@ final class LostGroupsTest {
     try (OperationService operations =
         new OperationService(
             new ScriptedExecutor(),
-            new OperationLimits(1 << 20, 256 << 10, 10, 10),
+            new OperationLimits(
+                1 << 20, 256 << 10, 10, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER),
             ResultMemory.of(MemoryPool.root("results", 1L << 30)),
+            new ActivePools(Pools.ONE_PER_USER),
+            CoordinatorCosts.withoutStorage(CLOCK),
             CLOCK)) {
       SessionRegistry sessions =
           new SessionRegistry(
-              new SessionLimits(20, 200, Duration.ofHours(1)),
+              new SessionLimits(20, 200, Duration.ofHours(1), Set.of()),
               CLOCK,
               operations::closeSessionOperations);
       ClientCalls calls =

@@ -3,6 +3,7 @@ package io.nyala.server.thrift;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.semantics.cast.NumberText;
 import io.nyala.semantics.text.DateText;
 import io.nyala.semantics.value.BytesBuilder;
@@ -20,6 +21,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -91,7 +93,8 @@ final class PackedColumnRoundTripTest {
         new TestEndpoint(
             (session, queryId, text, listener) -> nextResult,
             new TestEndpoint.SmallCatalog(),
-            new OperationLimits(1 << 20, 256 << 10, 10, 10));
+            new OperationLimits(
+                1 << 20, 256 << 10, 10, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER));
     driver = new OwnDriver();
     connection =
         driver.connect(

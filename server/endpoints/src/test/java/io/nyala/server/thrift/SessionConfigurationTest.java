@@ -16,7 +16,8 @@ final class SessionConfigurationTest {
   @Test
   void whatAClientSaysOfItselfTakesLittleMemory() {
     Session session =
-        new SessionRegistry(new SessionLimits(1, 1, Duration.ZERO), Clock.systemUTC(), closed -> {})
+        new SessionRegistry(
+                new SessionLimits(1, 1, Duration.ZERO, Set.of()), Clock.systemUTC(), closed -> {})
             .open(new UserIdentity("alice", "alice@R", Set.of(), "127.0.0.1"), 1);
     SessionConfiguration.storeClientInfo(
         session, Map.of("ApplicationName", "report", "endless", "x".repeat(1 << 20)));

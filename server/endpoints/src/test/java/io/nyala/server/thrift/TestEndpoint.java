@@ -1,5 +1,6 @@
 package io.nyala.server.thrift;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.engine.memory.MemoryPool;
 import io.nyala.engine.testing.InMemoryRecords;
 import io.nyala.planner.Planner;
@@ -10,6 +11,7 @@ import io.nyala.security.kerberos.IdentityResolver;
 import io.nyala.security.kerberos.PrincipalMapping;
 import io.nyala.security.kerberos.ProxyRules;
 import io.nyala.security.kerberos.StaticGroupProvider;
+import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.metadata.CatalogListing;
 import io.nyala.server.metadata.MetadataService;
 import io.nyala.server.operation.OperationLimits;
@@ -22,6 +24,7 @@ import io.nyala.server.session.takeover.SessionTakeover;
 import io.nyala.server.session.takeover.TakeoverLogin;
 import io.nyala.server.store.SharedStore;
 import io.nyala.server.takeover.TestTakeover;
+import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableKind;
@@ -92,7 +95,8 @@ public final class TestEndpoint implements AutoCloseable {
     this(
         new ScriptedExecutor(),
         new SmallCatalog(),
-        new OperationLimits(1 << 20, 256 << 10, 10, 10),
+        new OperationLimits(
+            1 << 20, 256 << 10, 10, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER),
         store);
   }
 
@@ -116,7 +120,8 @@ public final class TestEndpoint implements AutoCloseable {
     this(
         new ScriptedExecutor(),
         new SmallCatalog(),
-        new OperationLimits(1 << 20, 256 << 10, 10, 10),
+        new OperationLimits(
+            1 << 20, 256 << 10, 10, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER),
         setup);
   }
 
@@ -130,10 +135,12 @@ public final class TestEndpoint implements AutoCloseable {
             statements,
             limits,
             ResultMemory.of(MemoryPool.root("results", 1L << 30)),
+            new ActivePools(limits.pools()),
+            CoordinatorCosts.withoutStorage(Clock.systemUTC()),
             Clock.systemUTC());
     sessions =
         new SessionRegistry(
-            new SessionLimits(20, 200, Duration.ofHours(1)),
+            new SessionLimits(20, 200, Duration.ofHours(1), Set.of()),
             Clock.systemUTC(),
             session -> {
               operations.closeSessionOperations(session);
@@ -171,7 +178,9 @@ public final class TestEndpoint implements AutoCloseable {
   }
 
   public TestEndpoint() throws IOException {
-    this(new OperationLimits(1 << 20, 256 << 10, 10, 10));
+    this(
+        new OperationLimits(
+            1 << 20, 256 << 10, 10, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER));
   }
 
   /** {@code hue} may act for alice and for analysts, {@code etl} from another host only. */

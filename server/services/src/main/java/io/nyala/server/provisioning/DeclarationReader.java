@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.nyala.security.identity.SafeNames;
 import io.nyala.semantics.json.JsonWriter;
 import io.nyala.server.provisioning.TenantDeclaration.Members;
+import io.nyala.server.workload.pool.JsonFields;
 import io.nyala.server.workload.pool.LimitUnit;
 import io.nyala.server.workload.pool.PoolDocumentReader;
 import io.nyala.spi.error.ErrorCode;
@@ -38,7 +39,6 @@ final class DeclarationReader {
   private static final int MAX_BYTES = 64 << 10;
   private static final int MAX_OBJECTS = 200;
   private static final int MAX_MEMBERS = 2_000;
-  private static final int MAX_QUOTED_LENGTH = 80;
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_]{0,47}");
   private static final Pattern DATABASE = Pattern.compile("\\w{1,128}");
   private static final Pattern PATH = Pattern.compile("[^*?{}$,\\\\\\p{Cntrl}\\x{FFFD}]{1,1000}");
@@ -89,7 +89,7 @@ final class DeclarationReader {
               : " at line " + location.getLineNr() + ", column " + location.getColumnNr();
       // The rest of Jackson's message names internal classes and parser options.
       String cause = e.getOriginalMessage().split(": | \\(", 2)[0];
-      throw invalid("the JSON is malformed" + place + " (" + shorten(cause) + ")");
+      throw invalid("the JSON is malformed" + place + " (" + JsonFields.shorten(cause) + ")");
     }
   }
 
@@ -302,7 +302,7 @@ final class DeclarationReader {
               if (!knownFields.contains(field)) {
                 throw invalid(
                     "%s has the unknown field \"%s\"; the possible fields are %s"
-                        .formatted(place, shorten(field), fields));
+                        .formatted(place, JsonFields.shorten(field), fields));
               }
             });
   }
@@ -311,19 +311,13 @@ final class DeclarationReader {
     return value.isTextual() ? value.textValue() : "";
   }
 
-  /** Makes a user's text fit for a message. */
-  static String shorten(String text) {
-    String printable = text.replaceAll("\\p{Cntrl}", " ");
-    return text.length() <= MAX_QUOTED_LENGTH
-        ? printable
-        : printable.substring(0, MAX_QUOTED_LENGTH) + "...";
-  }
-
   private static NyalaException wrongValue(String field, String expected, JsonNode actual) {
     return invalid(
         "%s is %s, but must be %s"
             .formatted(
-                field, actual.isMissingNode() ? "missing" : shorten(actual.toString()), expected));
+                field,
+                actual.isMissingNode() ? "missing" : JsonFields.shorten(actual.toString()),
+                expected));
   }
 
   static NyalaException invalid(String cause) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.nyala.security.ranger.policy.LeavingMembers;
 import io.nyala.security.ranger.policy.PolicyConditions;
 import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.server.workload.pool.JsonFields;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -254,8 +255,7 @@ record PolicyCleanup(
     if (!grantees.isEmpty()) {
       plan.warn(
           "%s still gives %s access in database %s"
-              .formatted(
-                  PolicyInspection.label(policy), DeclarationReader.shorten(grantees), database));
+              .formatted(PolicyInspection.label(policy), JsonFields.shorten(grantees), database));
     }
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.function.Predicate.not;
 
 import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.server.workload.pool.JsonFields;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -133,6 +134,6 @@ final class PolicyInspection {
 
   /** Names a policy in a message. */
   static String label(RangerPolicy policy) {
-    return "policy " + policy.getId() + " (" + DeclarationReader.shorten(policy.getName()) + ")";
+    return "policy " + policy.getId() + " (" + JsonFields.shorten(policy.getName()) + ")";
   }
 }

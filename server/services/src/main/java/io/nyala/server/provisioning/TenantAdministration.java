@@ -9,6 +9,7 @@ import io.nyala.security.ranger.client.PublicApiClient;
 import io.nyala.semantics.json.JsonWriter;
 import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.provisioning.ChangePlan.Step;
+import io.nyala.server.workload.pool.JsonFields;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
@@ -93,7 +94,7 @@ public final class TenantAdministration {
       throw new NyalaException(
           ErrorCode.ACCESS_DENIED,
           "User %s is not an administrator of a tenant \"%s\"."
-              .formatted(caller.user(), DeclarationReader.shorten(name)));
+              .formatted(caller.user(), JsonFields.shorten(name)));
     }
     return tenant.orElseThrow(() -> new TenantNotFoundException(name)).declaration().toJson();
   }

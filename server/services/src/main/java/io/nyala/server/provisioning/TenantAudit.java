@@ -4,6 +4,7 @@ import io.nyala.security.audit.AuditLog;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.audit.AuditRecord.Outcome;
 import io.nyala.security.audit.RefusalRateLimiter;
+import io.nyala.server.workload.pool.JsonFields;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.UserIdentity;
 import java.time.InstantSource;
@@ -40,7 +41,7 @@ final class TenantAudit {
     return new AuditRecord(
         clock.millis(),
         AuditRecord.Requester.of(new AccessContext(caller, "", "")),
-        new AuditRecord.Access(action, DeclarationReader.shorten(tenant), "@tenant", List.of()),
+        new AuditRecord.Access(action, JsonFields.shorten(tenant), "@tenant", List.of()),
         outcome,
         AuditRecord.Restrictions.NONE,
         "",

@@ -1,5 +1,7 @@
 package io.nyala.server.provisioning;
 
+import io.nyala.server.workload.pool.JsonFields;
+
 /** Tells a platform administrator that no tenant has a name. */
 public final class TenantNotFoundException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -7,7 +9,7 @@ public final class TenantNotFoundException extends RuntimeException {
   TenantNotFoundException(String name) {
     super(
         "There is no tenant \""
-            + DeclarationReader.shorten(name)
+            + JsonFields.shorten(name)
             + "\". nyala tenant list shows the tenants.");
   }
 }

@@ -9,6 +9,7 @@ import io.nyala.server.provisioning.TenantDeclaration.Members;
 import io.nyala.server.provisioning.TenantStore.Declarations;
 import io.nyala.server.schedule.TenantSchedules;
 import io.nyala.server.schedule.TenantSchedules.ScheduleOfTenant;
+import io.nyala.server.workload.pool.JsonFields;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
@@ -208,7 +209,7 @@ public record TenantPlanner(
   }
 
   private static String describe(@Nullable Object value) {
-    return value == null ? "none" : DeclarationReader.shorten(JsonWriter.write(value));
+    return value == null ? "none" : JsonFields.shorten(JsonWriter.write(value));
   }
 
   private void warnOfMembers(

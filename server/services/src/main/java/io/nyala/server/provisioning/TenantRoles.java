@@ -6,6 +6,7 @@ import io.nyala.security.ranger.RoleMembership;
 import io.nyala.security.ranger.client.PublicApiClient;
 import io.nyala.security.ranger.policy.LeavingMembers;
 import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.server.workload.pool.JsonFields;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.tenant.TenantRole;
@@ -103,13 +104,12 @@ record TenantRoles(String tenant, PublicApiClient client, List<RangerRole> all) 
       if (!names.isEmpty()) {
         String label = PolicyInspection.label(policy);
         plan.add(
-            "add " + DeclarationReader.shorten(names) + " to the restrictions of " + label,
+            "add " + JsonFields.shorten(names) + " to the restrictions of " + label,
             () -> {
               client.updatePolicyKeepingEditor(policy);
               client.awaitInForce();
             });
-        plan.warn(
-            label + " keeps restricting the former members " + DeclarationReader.shorten(names));
+        plan.warn(label + " keeps restricting the former members " + JsonFields.shorten(names));
       }
     }
   }

@@ -2,6 +2,7 @@ package io.nyala.server.replay;
 
 import io.nyala.planner.Planner;
 import io.nyala.planner.context.PlannerContext;
+import io.nyala.planner.context.UserFunctionCatalog;
 import io.nyala.planner.explain.PlanPrinter;
 import io.nyala.planner.parser.DefinitionStatement;
 import io.nyala.planner.parser.Statement;
@@ -70,7 +71,9 @@ record BundlePlanner(Planner planner, Function<TableName, Optional<BundledTable>
                 origin.queryId(), origin.time(), session.zone(), USER.user(), Set.of(), 0),
             PlanningSettings.effectiveValues(session),
             new BundleCatalog(tables),
-            new AllowAllAccessControl());
+            new AllowAllAccessControl(),
+            UserFunctionCatalog.NONE,
+            Optional.empty());
     return planner.plan(
         planner.analyze(query, context),
         context,

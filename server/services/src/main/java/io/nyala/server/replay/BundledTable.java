@@ -110,6 +110,7 @@ public record BundledTable(
               toOptional(field.nulls()),
               length == null ? OptionalDouble.empty() : OptionalDouble.of(length),
               Optional.empty(),
+              Optional.empty(),
               Optional.empty()));
     }
     byColumn.values().removeIf(ColumnStatistics.UNKNOWN::equals);

@@ -1,17 +1,12 @@
 package io.nyala.server.replay;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
-
 import io.nyala.engine.warmup.WarmUpColumn;
 import io.nyala.engine.warmup.WarmUpPlan;
 import io.nyala.engine.warmup.WarmUpTable;
 import io.nyala.planner.Planner;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.process.BundledFiles;
 import io.nyala.spi.process.DaemonThreads;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -142,11 +137,8 @@ public final class PlannerWarmUp implements AutoCloseable {
   }
 
   static List<String> queries() {
-    try (InputStream in = requireNonNull(PlannerWarmUp.class.getResourceAsStream("warm-up.sql"))) {
-      return List.of(new String(in.readAllBytes(), UTF_8).strip().split(";\\s*"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return List.of(
+        BundledFiles.readText(PlannerWarmUp.class, "warm-up.sql").strip().split(";\\s*"));
   }
 
   private static Optional<BundledTable> table(TableName name) {

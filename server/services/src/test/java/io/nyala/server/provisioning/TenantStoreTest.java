@@ -9,6 +9,7 @@ import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.server.provisioning.StoredTenant.Progress;
 import io.nyala.server.statement.SiteDefaults;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.tenant.Tenant;
 import io.nyala.spi.tenant.TenantRole;
 import io.nyala.spi.tenant.Tenants;
@@ -71,7 +72,8 @@ final class TenantStoreTest {
                 Optional.of("{\"name\":\"sales\",\"weight\":2,\"executorLabels\":[\"sales\"]}"),
                 List.of("kafka://broker1:9092/sales_*"),
                 List.of("hdfs://cluster/data/sales"),
-                Instant.parse("2027-01-01T00:00:00Z")));
+                Instant.parse("2027-01-01T00:00:00Z"),
+                SqlDialect.HIVE));
     byte[] written = TenantStore.encodeWith(store.current(), store.current().all().get(0));
     assertThat(DeclarationReader.MAPPER.readTree(written).get("tenants"))
         .isEqualTo(DeclarationReader.MAPPER.readTree(fixture).get("tenants"));

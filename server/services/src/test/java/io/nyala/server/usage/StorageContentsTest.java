@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.server.usage.StorageContents.Breakdown;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.tenant.Tenant;
 import io.nyala.storage.hdfs.DirectoryOwner;
 import io.nyala.storage.write.FileTotals;
@@ -24,7 +25,9 @@ final class StorageContentsTest {
           OptionalLong.empty(),
           Optional.empty(),
           List.of(),
-          List.of("/in"));
+          List.of("/in"),
+          Instant.EPOCH,
+          SqlDialect.HIVE);
 
   private final List<DirectoryOwner> owners = new ArrayList<>();
   private final List<String> measured = new ArrayList<>();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.engine.testing.InMemoryRecords;
 import io.nyala.server.usage.UsageHistory.Point;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.tenant.Tenant;
 import io.nyala.storage.write.FileTotals;
 import java.time.Instant;
@@ -49,7 +50,8 @@ final class UsageStoreTest {
             Optional.empty(),
             List.of(),
             List.of(),
-            Instant.ofEpochMilli(5));
+            Instant.ofEpochMilli(5),
+            SqlDialect.HIVE);
     assertThat(store.read(successor).measurements).isZero();
     store.removeAll("sales");
     assertThat(store.tenantNames()).isEmpty();

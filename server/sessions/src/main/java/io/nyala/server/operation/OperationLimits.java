@@ -99,40 +99,6 @@ public record OperationLimits(
           HANDLE_DELAY,
           SlowClientMonitor.STALL_TIMEOUT);
 
-  /**
-   * Creates limits with the default value for {@code maxEndedPerSession}. The handle delay is set
-   * to one day, so in practice an operation handle is returned only after its statement is
-   * compiled.
-   */
-  public OperationLimits(
-      long resultBufferBytes, long pageBytes, int maxRunningStatements, int maxWaitingStatements) {
-    this(
-        resultBufferBytes,
-        pageBytes,
-        maxRunningStatements,
-        maxWaitingStatements,
-        DEFAULT_MAX_ENDED_PER_SESSION,
-        Duration.ofDays(1));
-  }
-
-  /** Creates limits under which all users have equal shares, and nobody is an administrator. */
-  public OperationLimits(
-      long resultBufferBytes,
-      long pageBytes,
-      int maxRunningStatements,
-      int maxWaitingStatements,
-      int maxEndedPerSession,
-      Duration handleDelay) {
-    this(
-        resultBufferBytes,
-        pageBytes,
-        maxRunningStatements,
-        maxWaitingStatements,
-        maxEndedPerSession,
-        handleDelay,
-        Pools.ONE_PER_USER);
-  }
-
   public static OperationLimits from(SiteConfiguration configuration) {
     return new OperationLimits(
         configuration.get(SPOOL_BYTES),

@@ -77,21 +77,6 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   private final OperationStopper stopper = new OperationStopper();
 
   /**
-   * Creates a service whose resource pools never change, and which does not store the costs
-   * (resource usage) of its statements.
-   */
-  public OperationService(
-      SqlCompiler compiler, OperationLimits limits, ResultMemory resultMemory, Clock clock) {
-    this(
-        compiler,
-        limits,
-        resultMemory,
-        new ActivePools(limits.pools()),
-        CoordinatorCosts.withoutStorage(clock),
-        clock);
-  }
-
-  /**
    * @param resultMemory memory and disk for result rows that clients have not fetched yet
    */
   public OperationService(

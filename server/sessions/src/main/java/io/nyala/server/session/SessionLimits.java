@@ -44,11 +44,6 @@ public record SessionLimits(
 
   public static final List<ConfigKey<?>> KEYS = List.of(MAX_PER_USER, MAX_TOTAL, IDLE_TIMEOUT);
 
-  /** Creates limits that allow no extra sessions for administrators. */
-  public SessionLimits(int maxPerUser, int maxTotal, Duration idleTimeout) {
-    this(maxPerUser, maxTotal, idleTimeout, Set.of());
-  }
-
   public static SessionLimits from(SiteConfiguration configuration) {
     return new SessionLimits(
         configuration.get(MAX_PER_USER),

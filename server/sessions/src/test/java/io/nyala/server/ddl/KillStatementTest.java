@@ -15,6 +15,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.workload.PoolShare;
 import io.nyala.storage.hdfs.Locations;
 import java.net.URI;
 import java.time.Clock;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class KillStatementTest {
   private final SessionRegistry sessions =
       new SessionRegistry(
-          new SessionLimits(9, 9, Duration.ofHours(1)), Clock.systemUTC(), closed -> {});
+          new SessionLimits(9, 9, Duration.ofHours(1), Set.of()), Clock.systemUTC(), closed -> {});
   private final TestAccessControl policies = new TestAccessControl();
   private final List<String> killed = new ArrayList<>();
   private final StatementSession ofAnn = session("ann", "ann");
@@ -60,7 +61,8 @@ class KillStatementTest {
             new TestCatalog(),
             new Locations(URI.create("file:///"), List.of()),
             location -> List.of(),
-            (location, wanted) -> Optional.empty());
+            (location, wanted) -> Optional.empty(),
+            PoolShare.NONE);
     new KillStatement(() -> running, entry -> {})
         .compile(context, queryId)
         .run(rows -> {}, new CancellationToken());

@@ -3,14 +3,17 @@ package io.nyala.server.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.engine.memory.MemoryPool;
 import io.nyala.planner.parser.PreparedText;
+import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.session.Session;
 import io.nyala.server.session.SessionLimits;
 import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
+import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
@@ -55,12 +58,14 @@ final class BackgroundCompilationsTest {
   private final OperationService operations =
       new OperationService(
           (session, queryId, text, listener) -> compile(text),
-          new OperationLimits(1 << 20, 1 << 20, 4, 10, 100, Duration.ZERO),
+          new OperationLimits(1 << 20, 1 << 20, 4, 10, 100, Duration.ZERO, Pools.ONE_PER_USER),
           ResultMemory.of(MemoryPool.root("results", 1 << 20)),
+          new ActivePools(Pools.ONE_PER_USER),
+          CoordinatorCosts.withoutStorage(Clock.systemUTC()),
           Clock.systemUTC());
   private final SessionRegistry sessions =
       new SessionRegistry(
-          new SessionLimits(5, 5, Duration.ZERO),
+          new SessionLimits(5, 5, Duration.ZERO, Set.of()),
           Clock.systemUTC(),
           operations::closeSessionOperations);
   private final Session session = openSession();

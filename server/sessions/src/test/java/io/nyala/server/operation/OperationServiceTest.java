@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.engine.memory.MemoryPool;
+import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.query.SqlCompiler;
 import io.nyala.server.session.Session;
 import io.nyala.server.session.SessionLimits;
@@ -13,6 +15,7 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.StatementSession;
+import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
@@ -59,14 +62,16 @@ final class OperationServiceTest {
   private static OperationService service(SqlCompiler executor, int ended) {
     return new OperationService(
         executor,
-        new OperationLimits(1 << 20, 1 << 20, 2, 10, ended, Duration.ofDays(1)),
+        new OperationLimits(1 << 20, 1 << 20, 2, 10, ended, Duration.ofDays(1), Pools.ONE_PER_USER),
         ResultMemory.of(MemoryPool.root("results", 1 << 20)),
+        new ActivePools(Pools.ONE_PER_USER),
+        CoordinatorCosts.withoutStorage(Clock.systemUTC()),
         Clock.systemUTC());
   }
 
   private static SessionRegistry sessions(OperationService operations) {
     return new SessionRegistry(
-        new SessionLimits(2, 2, Duration.ZERO),
+        new SessionLimits(2, 2, Duration.ZERO, Set.of()),
         Clock.systemUTC(),
         operations::closeSessionOperations);
   }

@@ -3,12 +3,15 @@ package io.nyala.server.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.engine.memory.MemoryPool;
 import io.nyala.engine.spill.SpillSpace;
+import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.session.Session;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
+import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
@@ -62,8 +65,11 @@ final class SlowClientMonitorTest {
   private static OperationService service(ResultMemory room, long spoolBytes) {
     return new OperationService(
         (session, queryId, text, listener) -> new Numbers(Integer.parseInt(text)),
-        new OperationLimits(spoolBytes, 1 << 20, 1, 10),
+        new OperationLimits(
+            spoolBytes, 1 << 20, 1, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER),
         room,
+        new ActivePools(Pools.ONE_PER_USER),
+        CoordinatorCosts.withoutStorage(Clock.systemUTC()),
         Clock.systemUTC());
   }
 

@@ -6,6 +6,7 @@ import io.nyala.spi.catalog.CatalogSnapshot;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.workload.PoolShare;
 import io.nyala.storage.hdfs.Locations;
 import java.net.URI;
 import java.time.Clock;
@@ -22,13 +23,16 @@ public final class TestContext {
     UserIdentity identity = new UserIdentity(user, user + "@R", Set.of(), "127.0.0.1");
     return new StatementContext(
         new SessionRegistry(
-                new SessionLimits(9, 9, Duration.ofHours(1)), Clock.systemUTC(), closed -> {})
+                new SessionLimits(9, 9, Duration.ofHours(1), Set.of()),
+                Clock.systemUTC(),
+                closed -> {})
             .open(identity, 1),
         new AccessContext(identity, "q", "s"),
         policies,
         catalog,
         new Locations(URI.create("file:///"), List.of()),
         location -> List.of(),
-        (location, wanted) -> Optional.empty());
+        (location, wanted) -> Optional.empty(),
+        PoolShare.NONE);
   }
 }

@@ -333,7 +333,8 @@ class S3WriteTest {
             false,
             StatisticsSpec.NONE,
             Optional.empty(),
-            KindDetails.PLAIN);
+            KindDetails.PLAIN,
+            Map.of());
     BatchSink sink =
         new HdfsBatchSinkFactory(storage.hdfs(), settings(), Runnable::run)
             .open(

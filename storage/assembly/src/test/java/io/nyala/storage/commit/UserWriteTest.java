@@ -153,7 +153,8 @@ class UserWriteTest {
               overwrite,
               StatisticsSpec.NONE,
               Optional.empty(),
-              KindDetails.PLAIN);
+              KindDetails.PLAIN,
+              Map.of());
       BatchSink sink =
           new HdfsBatchSinkFactory(GuardedFiles.cluster(), settings(), Runnable::run)
               .actingAs(decision)

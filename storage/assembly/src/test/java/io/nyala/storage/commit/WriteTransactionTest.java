@@ -135,7 +135,8 @@ class WriteTransactionTest {
             overwrite,
             StatisticsSpec.NONE,
             Optional.empty(),
-            KindDetails.PLAIN);
+            KindDetails.PLAIN,
+            Map.of());
     BatchSink sink =
         new HdfsBatchSinkFactory(hadoop(), settings(), Runnable::run)
             .open(spec, "0", context(queryId, 64, new TestMemory(1 << 30), FaultPoints.NONE));

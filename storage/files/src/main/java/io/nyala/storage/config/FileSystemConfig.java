@@ -3,7 +3,6 @@ package io.nyala.storage.config;
 import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.config.SiteConfiguration;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Settings for additional file systems, which the server may use besides the cluster's default file
@@ -64,12 +63,8 @@ public record FileSystemConfig(
 
   static FileSystemConfig from(SiteConfiguration site) {
     return new FileSystemConfig(
-        splitCommaSeparated(site.get(PERMITTED_FILE_SYSTEMS)),
-        splitCommaSeparated(site.get(SHARED_CREDENTIALS)),
-        splitCommaSeparated(site.get(MOUNTS)));
-  }
-
-  static List<String> splitCommaSeparated(String list) {
-    return Stream.of(list.split(",", -1)).map(String::strip).filter(e -> !e.isEmpty()).toList();
+        site.getList(PERMITTED_FILE_SYSTEMS),
+        site.getList(SHARED_CREDENTIALS),
+        site.getList(MOUNTS));
   }
 }

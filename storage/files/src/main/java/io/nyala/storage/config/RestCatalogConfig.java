@@ -9,7 +9,6 @@ import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Settings of one Iceberg REST catalog. The settings say where the catalog's secret (a bearer token
@@ -136,11 +135,7 @@ public record RestCatalogConfig(
   }
 
   private static RestCatalogConfig from(SiteConfiguration site, String name) {
-    List<String> directories =
-        Stream.of(site.get(DIRECTORIES.forInstance(name)).split(",", -1))
-            .map(String::strip)
-            .filter(directory -> !directory.isEmpty())
-            .toList();
+    List<String> directories = site.getList(DIRECTORIES.forInstance(name));
     if (directories.isEmpty()) {
       throw invalidKeyError(DIRECTORIES.forInstance(name), "must name at least one directory");
     }

@@ -103,20 +103,12 @@ public final class FileCache {
   private long cachedPieceBytes;
 
   /**
-   * Creates a cache that does not report its size to a memory account.
+   * Creates a cache that reports its size to memory accounts.
    *
    * @param capacityBytes maximum heap bytes of the cache; a value below the size of one piece turns
    *     the cache off
    * @param trustPeriod how long a file is served from the cache without another check, counted from
    *     its last successful open in HDFS
-   */
-  public FileCache(long capacityBytes, Duration trustPeriod) {
-    this(capacityBytes, trustPeriod, bytes -> true, bytes -> true);
-  }
-
-  /**
-   * Creates a cache that reports its size to memory accounts.
-   *
    * @param tryReserveContentBytes is called with the total bytes of all cached pieces and columns;
    *     it returns false if there is not enough memory for them
    * @param tryReserveFooterBytes is called with the total bytes of all cached footers; it returns

@@ -1,8 +1,6 @@
 package io.nyala.storage.hdfs;
 
-import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
@@ -54,14 +52,8 @@ public final class SessionMarkers {
   }
 
   public List<String> listMarkerNames() {
-    try {
-      return Arrays.stream(hdfs.fileSystem(directory).listStatus(directory))
-          .map(marker -> marker.getPath().getName())
-          .toList();
-    } catch (FileNotFoundException e) {
-      return List.of();
-    } catch (IOException e) {
-      throw HdfsAccess.storageError("list", directory, e);
-    }
+    return DirectorySearch.list(hdfs, directory).stream()
+        .map(marker -> marker.getPath().getName())
+        .toList();
   }
 }

@@ -3,7 +3,6 @@ package io.nyala.storage.hdfs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nyala.spi.security.Sha256;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -65,7 +64,7 @@ public final class TemporaryLocations {
   public List<UsedLocation> all() {
     Map<Path, UsedLocation> known = lastRead;
     Map<Path, UsedLocation> current = new HashMap<>();
-    for (FileStatus file : list()) {
+    for (FileStatus file : DirectorySearch.list(hdfs, directory)) {
       Path path = file.getPath();
       if (known.containsKey(path)) {
         current.put(path, known.get(path));
@@ -92,7 +91,7 @@ public final class TemporaryLocations {
         (id, locations) ->
             locations.forEach(
                 location -> missing.put(fileName(id, location), new UsedLocation(id, location))));
-    for (FileStatus file : list()) {
+    for (FileStatus file : DirectorySearch.list(hdfs, directory)) {
       long ageMillis = nowMillis - file.getModificationTime();
       String name = file.getPath().getName();
       boolean staysWritten =
@@ -123,15 +122,5 @@ public final class TemporaryLocations {
 
   private static String tableIdOf(FileStatus file) {
     return file.getPath().getName().replaceFirst("\\..*", "");
-  }
-
-  private List<FileStatus> list() {
-    try {
-      return List.of(hdfs.fileSystem(directory).listStatus(directory));
-    } catch (FileNotFoundException e) {
-      return List.of();
-    } catch (IOException e) {
-      throw HdfsAccess.storageError("list", directory, e);
-    }
   }
 }

@@ -48,15 +48,8 @@ final class UserFileSystem extends FilterFileSystem {
 
   /** Returns whether an exception means that this process may not impersonate the user at all. */
   static boolean isImpersonationRefused(Throwable failure) {
-    if (isKeyAccessDenied(failure)) {
-      return false;
-    }
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (isAuthorizationException(cause)) {
-        return true;
-      }
-    }
-    return false;
+    return !isKeyAccessDenied(failure)
+        && NyalaException.causalChain(failure).anyMatch(UserFileSystem::isAuthorizationException);
   }
 
   /**

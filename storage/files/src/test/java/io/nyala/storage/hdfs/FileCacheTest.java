@@ -47,7 +47,7 @@ class FileCacheTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 3L * FileCache.PIECE_BYTES, 1L << 30})
   void readsWhatTheFileHolds(long capacity) throws IOException {
-    FileCache cache = new FileCache(capacity, Duration.ZERO);
+    FileCache cache = new FileCache(capacity, Duration.ZERO, total -> true, total -> true);
     Random random = new Random(capacity);
     for (int opened = 0; opened < 5; opened++) {
       try (FSDataInputStream in = cache.wrap(local, version(1)).open(path)) {
@@ -72,7 +72,7 @@ class FileCacheTest {
 
   @Test
   void readsWhatItHasFromTheHeapButOnlyOfAFileThatOpens() throws IOException {
-    FileCache cache = new FileCache(1L << 30, Duration.ZERO);
+    FileCache cache = new FileCache(1L << 30, Duration.ZERO, total -> true, total -> true);
     byte[] bytes = new byte[LENGTH];
     try (FSDataInputStream in = cache.wrap(local, version(1)).open(path)) {
       in.readFully(0, bytes);
@@ -90,7 +90,7 @@ class FileCacheTest {
 
   @Test
   void oneRequestFetchesTheAnnouncedBytesOrAWholeSmallFile() throws IOException {
-    FileCache cache = new FileCache(1L << 30, Duration.ZERO);
+    FileCache cache = new FileCache(1L << 30, Duration.ZERO, total -> true, total -> true);
     try (FSDataInputStream in = cache.wrap(local, version(1)).open(path)) {
       CachedFileSystem.expectReadsUpTo(in, 3 * FileCache.PIECE_BYTES);
       in.readFully(0, new byte[1]);
@@ -107,7 +107,7 @@ class FileCacheTest {
 
   @Test
   void anotherVersionIsAnotherFile() throws IOException {
-    FileCache cache = new FileCache(1L << 30, Duration.ZERO);
+    FileCache cache = new FileCache(1L << 30, Duration.ZERO, total -> true, total -> true);
     byte[] bytes = new byte[100];
     try (FSDataInputStream in = cache.wrap(local, version(1)).open(path)) {
       in.readFully(0, bytes);
@@ -122,7 +122,7 @@ class FileCacheTest {
 
   @Test
   void opensATrustedFileOnlyForWhatIsMissing() throws IOException {
-    FileCache cache = new FileCache(1L << 30, Duration.ofHours(1));
+    FileCache cache = new FileCache(1L << 30, Duration.ofHours(1), total -> true, total -> true);
     byte[] bytes = new byte[100];
     assertThat(cache.footerCache().wasOpenedRecently(version(1))).isFalse();
     try (FSDataInputStream in = cache.wrap(local, version(1)).open(path)) {
@@ -175,7 +175,7 @@ class FileCacheTest {
 
   @Test
   void piecesThatAreFetchedTogetherAreNotHits() throws IOException {
-    FileCache cache = new FileCache(1L << 30, Duration.ZERO);
+    FileCache cache = new FileCache(1L << 30, Duration.ZERO, total -> true, total -> true);
     AtomicLong hits = new AtomicLong();
     try (FSDataInputStream in = cache.wrap(local, version(1), null, hits).open(path)) {
       in.readFully(3L * FileCache.PIECE_BYTES, new byte[2 * FileCache.PIECE_BYTES]);
@@ -201,7 +201,8 @@ class FileCacheTest {
 
   @Test
   void aLargeScanKeepsAFixedPartAndEvictsOnlyUnusedPieces() throws IOException {
-    FileCache cache = new FileCache(13L * FileCache.PIECE_BYTES / 2, Duration.ZERO);
+    FileCache cache =
+        new FileCache(13L * FileCache.PIECE_BYTES / 2, Duration.ZERO, total -> true, total -> true);
     assertThat(cachedPieces(cache, 1, 0, 20)).isZero();
     assertThat(cachedPieces(cache, 1, 0, 20)).isEqualTo(6);
     assertThat(cachedPieces(cache, 1, 0, 20)).isEqualTo(6);
@@ -214,7 +215,7 @@ class FileCacheTest {
 
   @Test
   void aLargeReadFillsItsPartOfTheArrayAndTheCache() throws IOException {
-    FileCache cache = new FileCache(1L << 30, Duration.ZERO);
+    FileCache cache = new FileCache(1L << 30, Duration.ZERO, total -> true, total -> true);
     byte[] bytes = new byte[LENGTH];
     try (FSDataInputStream in = cache.wrap(local, version(1)).open(path)) {
       in.readFully(0, bytes, 0, 50);

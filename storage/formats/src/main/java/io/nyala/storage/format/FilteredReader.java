@@ -12,35 +12,10 @@ import org.jspecify.annotations.Nullable;
  *     reader
  */
 public record FilteredReader(FileReader reader, BatchFilter filter, MemoryContext filterMemory)
-    implements FileReader {
+    implements ForwardingReader {
   @Override
   public @Nullable VectorBatch next() throws IOException {
     return reader.next();
-  }
-
-  @Override
-  public long physicalBytes() {
-    return reader.physicalBytes();
-  }
-
-  @Override
-  public long rowGroups() {
-    return reader.rowGroups();
-  }
-
-  @Override
-  public long rowGroupsSkipped() {
-    return reader.rowGroupsSkipped();
-  }
-
-  @Override
-  public long bufferBytes() {
-    return reader.bufferBytes();
-  }
-
-  @Override
-  public boolean isNextBatchBuffered() {
-    return reader.isNextBatchBuffered();
   }
 
   @Override

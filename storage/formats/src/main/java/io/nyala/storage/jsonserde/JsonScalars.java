@@ -3,6 +3,7 @@ package io.nyala.storage.jsonserde;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nyala.semantics.cast.DoubleText;
+import io.nyala.semantics.json.JsonTokens;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.format.ByteOutputBuffer;
 import java.time.DateTimeException;
@@ -160,7 +161,7 @@ final class JsonScalars {
     boolean isPlain =
         firstDigit < end
             && end - firstDigit <= MAX_SAFE_DIGITS
-            && skipDigits(text, firstDigit, end) == end
+            && JsonTokens.digitsEnd(text, firstDigit, end) == end
             && (text[firstDigit] != '0' || end - start == 1);
     long value = 0;
     if (isPlain) {
@@ -372,28 +373,6 @@ final class JsonScalars {
 
   /** Returns whether a text is a number in the grammar of JSON. */
   static boolean isNumber(byte[] text, int start, int length) {
-    int end = start + length;
-    int from = start < end && text[start] == '-' ? start + 1 : start;
-    int at = skipDigits(text, from, end);
-    boolean isValid = at > from && (text[from] != '0' || at == from + 1);
-    if (at < end && text[at] == '.') {
-      from = at + 1;
-      at = skipDigits(text, from, end);
-      isValid &= at > from;
-    }
-    if (at < end && (text[at] | 0x20) == 'e') {
-      from = at + 1 < end && (text[at + 1] == '+' || text[at + 1] == '-') ? at + 2 : at + 1;
-      at = skipDigits(text, from, end);
-      isValid &= at > from;
-    }
-    return isValid && at == end;
-  }
-
-  private static int skipDigits(byte[] text, int from, int end) {
-    int at = from;
-    while (at < end && text[at] >= '0' && text[at] <= '9') {
-      at++;
-    }
-    return at;
+    return length > 0 && JsonTokens.numberEnd(text, start, start + length) == start + length;
   }
 }

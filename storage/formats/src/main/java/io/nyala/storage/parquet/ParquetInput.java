@@ -10,20 +10,7 @@ import org.apache.parquet.io.SeekableInputStream;
  * An open Parquet file of known length. The Parquet library and Nyala's page readers share one
  * input stream for the file, but never use the stream at the same time.
  */
-final class ParquetInput implements InputFile {
-  private final FSDataInputStream sharedStream;
-  private final String path;
-  private final long length;
-
-  ParquetInput(FSDataInputStream sharedStream, String path, long length) {
-    this.sharedStream = sharedStream;
-    this.path = path;
-    this.length = length;
-  }
-
-  FSDataInputStream sharedStream() {
-    return sharedStream;
-  }
+record ParquetInput(FSDataInputStream sharedStream, String path, long length) implements InputFile {
 
   @Override
   public long getLength() {

@@ -1,6 +1,7 @@
 package io.nyala.storage.spark;
 
 import io.nyala.semantics.pruning.PartitionPruner;
+import io.nyala.semantics.type.NestedTypes;
 import io.nyala.semantics.value.TimestampHolder;
 import io.nyala.semantics.vector.FlatVectorBuilder;
 import io.nyala.semantics.vector.Literals;
@@ -135,15 +136,7 @@ final class ColumnAdaptations implements FileScanChooser {
   private DataType storedType(SparkType type) {
     List<DataType> children = type.children().stream().map(this::storedType).toList();
     return switch (type.type().kind()) {
-      case ARRAY -> new DataType.ArrayType(children.get(0));
-      case MAP -> new DataType.MapType(children.get(0), children.get(1));
-      case STRUCT -> {
-        List<DataType.StructType.Field> fields = new ArrayList<>();
-        for (DataType.StructType.Field field : ((DataType.StructType) type.type()).fields()) {
-          fields.add(new DataType.StructType.Field(field.name(), children.get(fields.size())));
-        }
-        yield new DataType.StructType(fields);
-      }
+      case ARRAY, MAP, STRUCT -> NestedTypes.withChildren(type.type(), children);
       default -> isOrc && type.isLocalTimestamp() ? DataType.BIGINT : type.type();
     };
   }

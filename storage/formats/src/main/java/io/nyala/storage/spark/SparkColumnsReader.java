@@ -3,14 +3,16 @@ package io.nyala.storage.spark;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.format.FileReader;
+import io.nyala.storage.format.ForwardingReader;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Applies {@link ColumnAdaptations} to the batches of a Parquet, ORC or Avro reader. */
-record SparkColumnsReader(FileReader file, ColumnAdaptations adaptations) implements FileReader {
+record SparkColumnsReader(FileReader reader, ColumnAdaptations adaptations)
+    implements ForwardingReader {
   @Override
   public @Nullable VectorBatch next() throws IOException {
-    VectorBatch batch = file.next();
+    VectorBatch batch = reader.next();
     if (batch == null) {
       return null;
     }
@@ -19,35 +21,5 @@ record SparkColumnsReader(FileReader file, ColumnAdaptations adaptations) implem
       columns[i] = adaptations.apply(i, batch.column(i), batch.size());
     }
     return new VectorBatch(batch.size(), columns);
-  }
-
-  @Override
-  public long physicalBytes() {
-    return file.physicalBytes();
-  }
-
-  @Override
-  public long rowGroups() {
-    return file.rowGroups();
-  }
-
-  @Override
-  public long rowGroupsSkipped() {
-    return file.rowGroupsSkipped();
-  }
-
-  @Override
-  public long bufferBytes() {
-    return file.bufferBytes();
-  }
-
-  @Override
-  public boolean isNextBatchBuffered() {
-    return file.isNextBatchBuffered();
-  }
-
-  @Override
-  public void close() throws IOException {
-    file.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.nyala.storage.iceberg;
 
+import io.nyala.semantics.type.NestedTypes;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -10,7 +11,6 @@ import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.type.DataType;
-import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.FlatVector;
@@ -105,18 +105,12 @@ record NarrowColumnCheck(
   }
 
   private static DataType widen(DataType type) {
-    List<DataType> parts = type.children();
     return switch (type.kind()) {
       case VARCHAR -> DataType.STRING;
       case TINYINT, SMALLINT -> DataType.INT;
-      case ARRAY -> new DataType.ArrayType(widen(parts.get(0)));
-      case MAP -> new DataType.MapType(widen(parts.get(0)), widen(parts.get(1)));
-      case STRUCT ->
-          new StructType(
-              ((StructType) type)
-                  .fields().stream()
-                      .map(field -> new StructType.Field(field.name(), widen(field.type())))
-                      .toList());
+      case ARRAY, MAP, STRUCT ->
+          NestedTypes.withChildren(
+              type, type.children().stream().map(NarrowColumnCheck::widen).toList());
       default -> type;
     };
   }

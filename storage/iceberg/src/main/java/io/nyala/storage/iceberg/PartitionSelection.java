@@ -219,8 +219,7 @@ final class PartitionSelection {
     if (expression.type().kind() == TypeKind.DATE && isTimeOf(expression, column)) {
       return new ColumnReference(DATE_COLUMN, DataType.DATE);
     }
-    return ConstantFolder.withChildren(
-        expression, expression.children().stream().map(child -> overDate(child, column)).toList());
+    return ConstantFolder.rewriteChildren(expression, child -> overDate(child, column));
   }
 
   /** Returns whether an expression is the column, perhaps converted to a timestamp or date. */

@@ -84,7 +84,7 @@ class ColumnRowReaderTest {
 
   @Test
   void whatTurnsOutMuchLargerThanEstimatedIsNotHeldWhole() throws IOException {
-    FileCache cache = new FileCache(1 << 30, Duration.ofHours(1));
+    FileCache cache = new FileCache(1 << 30, Duration.ofHours(1), total -> true, total -> true);
     CachedFileSystem files =
         (CachedFileSystem)
             cache.wrap(

@@ -74,7 +74,7 @@ class ParquetCacheTest {
     String path = new org.apache.hadoop.fs.Path(file.toUri()).toString();
     CachedFileSystem files =
         (CachedFileSystem)
-            new FileCache(1 << 30, Duration.ofHours(1))
+            new FileCache(1 << 30, Duration.ofHours(1), total -> true, total -> true)
                 .wrap(
                     FileSystem.getLocal(hadoop()),
                     new FileVersion(path, 5, file.toFile().length(), 1, ""));

@@ -183,7 +183,8 @@ class StagingSinkTest {
         false,
         StatisticsSpec.NONE,
         Optional.empty(),
-        KindDetails.PLAIN);
+        KindDetails.PLAIN,
+        Map.of());
   }
 
   private static List<WrittenFile> write(
@@ -373,7 +374,8 @@ class StagingSinkTest {
             false,
             StatisticsSpec.NONE,
             Optional.empty(),
-            KindDetails.PLAIN);
+            KindDetails.PLAIN,
+            Map.of());
     assertThatThrownBy(() -> write(few, config(), new TestMemory(1 << 30), batch))
         .hasMessageContaining("hive.exec.max.dynamic.partitions.pernode");
   }

@@ -49,7 +49,8 @@ class StatisticsSinkTest {
             false,
             new StatisticsSpec(true, 200, true),
             Optional.empty(),
-            KindDetails.PLAIN);
+            KindDetails.PLAIN,
+            Map.of());
     StatisticsSink sink = new StatisticsSink(spec, context(64, memory));
     sink.append(Rows.batch(TYPES, rows)).join();
     return sink.finish().join();

@@ -81,7 +81,8 @@ class TableIoRegistryTest {
             false,
             StatisticsSpec.NONE,
             Optional.empty(),
-            DETAILS);
+            DETAILS,
+            Map.of());
     assertNotSupported(() -> kinds.open(write, "1", context(10, new TestMemory(1 << 20))));
   }
 

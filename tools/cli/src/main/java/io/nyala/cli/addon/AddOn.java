@@ -1,10 +1,7 @@
 package io.nyala.cli.addon;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
-
+import io.nyala.spi.process.BundledFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -51,9 +48,7 @@ public record AddOn(String name, String description, List<Jar> jars) {
    * add-ons.txt}, which the script {@code dist/add-ons/pin} generates.
    */
   public static List<AddOn> all() throws IOException {
-    try (InputStream in = requireNonNull(AddOn.class.getResourceAsStream("add-ons.txt"))) {
-      return parse(new String(in.readAllBytes(), UTF_8));
-    }
+    return parse(BundledFiles.readText(AddOn.class, "add-ons.txt"));
   }
 
   /**

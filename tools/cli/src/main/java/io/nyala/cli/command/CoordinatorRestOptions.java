@@ -1,6 +1,7 @@
 package io.nyala.cli.command;
 
 import io.nyala.cli.JdkKerberos;
+import io.nyala.spi.security.TrustStores;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -10,13 +11,9 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -124,20 +121,10 @@ final class CoordinatorRestOptions {
     if (caFile == null) {
       return SSLContext.getDefault();
     }
-    KeyStore trusted = KeyStore.getInstance("PKCS12");
-    trusted.load(null, null);
     try (InputStream in = Files.newInputStream(caFile)) {
-      for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-        trusted.setCertificateEntry("ca" + trusted.size(), one);
-      }
+      return TrustStores.clientContext(TrustStores.readPem(in));
     } catch (IOException | GeneralSecurityException e) {
       throw new IOException("Cannot read PEM certificates from " + caFile + ": " + e, e);
     }
-    TrustManagerFactory trust =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(trusted);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, trust.getTrustManagers(), null);
-    return context;
   }
 }

@@ -2,10 +2,9 @@ package io.nyala.transfer.exported;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nyala.semantics.type.NestedTypes;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
-import io.nyala.spi.type.DataType.ArrayType;
-import io.nyala.spi.type.DataType.MapType;
 import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.spi.type.TypeNameParser;
@@ -93,18 +92,8 @@ public final class RecordedTypes {
   }
 
   private static DataType withChildren(DataType type, List<DataType> children) {
-    if (type instanceof StructType struct) {
-      List<StructType.Field> fields = new ArrayList<>();
-      struct
-          .fields()
-          .forEach(
-              field -> fields.add(new StructType.Field(field.name(), children.get(fields.size()))));
-      return new StructType(fields);
-    }
-    return switch (type.kind()) {
-      case ARRAY -> new ArrayType(children.get(0));
-      case MAP -> new MapType(children.get(0), children.get(1));
-      default -> type;
-    };
+    return type.isNested() && type.kind() != TypeKind.UNION
+        ? NestedTypes.withChildren(type, children)
+        : type;
   }
 }

@@ -1,10 +1,8 @@
 package io.nyala.transfer.load;
 
+import io.nyala.semantics.type.NestedTypes;
 import io.nyala.spi.type.DataType;
-import io.nyala.spi.type.DataType.ArrayType;
-import io.nyala.spi.type.DataType.MapType;
 import io.nyala.spi.type.DataType.StructType;
-import io.nyala.spi.type.DataType.UnionType;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.value.ColumnRules;
 import java.text.Normalizer;
@@ -81,11 +79,6 @@ public final class ColumnNames {
               .mapToObj(i -> new StructType.Field(names.get(i), children.get(i)))
               .toList());
     }
-    return switch (type.kind()) {
-      case ARRAY -> new ArrayType(children.get(0));
-      case MAP -> new MapType(children.get(0), children.get(1));
-      case UNION -> new UnionType(children.subList(1, children.size()));
-      default -> type;
-    };
+    return type.isNested() ? NestedTypes.withChildren(type, children) : type;
   }
 }

@@ -9,6 +9,7 @@ import io.nyala.spi.type.TypeKind;
 import io.nyala.transfer.columnar.RowBatch;
 import io.nyala.transfer.columnar.RowBatcher;
 import io.nyala.transfer.detect.TableProfile;
+import io.nyala.transfer.exported.RecordedTypes;
 import io.nyala.transfer.read.ValueOptions;
 import io.nyala.transfer.value.EpochUnit;
 import java.util.ArrayList;
@@ -134,7 +135,7 @@ public final class ImportPlan {
 
   /** Replaces instants by their time in UTC if the new table cannot store instants. */
   private DataType storableType(String name, DataType type) {
-    DataType plain = choices.storesZones() ? type : withoutZones(type);
+    DataType plain = choices.storesZones() ? type : RecordedTypes.withoutZones(type);
     if (!plain.equals(type)) {
       sources
           .get(0)
@@ -146,22 +147,6 @@ public final class ImportPlan {
                   + " a zone. ORC and Iceberg tables have one");
     }
     return plain;
-  }
-
-  private static DataType withoutZones(DataType type) {
-    if (type instanceof DataType.ArrayType array) {
-      return new DataType.ArrayType(withoutZones(array.element()));
-    }
-    if (type instanceof DataType.MapType map) {
-      return new DataType.MapType(withoutZones(map.key()), withoutZones(map.value()));
-    }
-    if (type instanceof DataType.StructType struct) {
-      return new DataType.StructType(
-          struct.fields().stream()
-              .map(field -> new DataType.StructType.Field(field.name(), withoutZones(field.type())))
-              .toList());
-    }
-    return type.kind() == TypeKind.TIMESTAMPLOCALTZ ? DataType.TIMESTAMP : type;
   }
 
   private DataType typeForNewColumn(String name) {

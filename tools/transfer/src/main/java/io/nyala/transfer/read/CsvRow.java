@@ -8,8 +8,14 @@ import java.util.stream.IntStream;
 /**
  * The fields of one row of a CSV file, as ranges of UTF-8 bytes without quotes and escapes. The
  * rows of a block of the file share their arrays. A row never changes, so it may be kept.
+ *
+ * @param bounds two entries for each field: its start, and its end together with its flags
+ * @param size the number of fields. An empty line has one empty field
+ * @param line the line on which the row begins
+ * @param lineCount the number of lines of the row, which is 1 unless a field has line breaks
  */
-final class CsvRow {
+@SuppressWarnings("ArrayRecordComponent") // rows are never compared
+record CsvRow(byte[] data, int[] bounds, int firstBound, int size, long line, int lineCount) {
   /** The field was written in quotes. */
   static final int QUOTED = 1 << 30;
 
@@ -21,44 +27,6 @@ final class CsvRow {
 
   /** The bits that the flags leave for an offset. */
   static final int OFFSET_MASK = (1 << 28) - 1;
-
-  private final byte[] data;
-
-  /** Two entries for each field: its start, and its end together with its flags. */
-  private final int[] bounds;
-
-  private final int firstBound;
-  private final int size;
-  private final long line;
-  private final int lineCount;
-
-  CsvRow(byte[] data, int[] bounds, int firstBound, int size, long line, int lineCount) {
-    this.data = data;
-    this.bounds = bounds;
-    this.firstBound = firstBound;
-    this.size = size;
-    this.line = line;
-    this.lineCount = lineCount;
-  }
-
-  /** Returns the line on which the row begins. */
-  long line() {
-    return line;
-  }
-
-  /** Returns the number of lines of the row, which is 1 unless a field has line breaks. */
-  int lineCount() {
-    return lineCount;
-  }
-
-  /** Returns the number of fields. An empty line has one empty field. */
-  int size() {
-    return size;
-  }
-
-  byte[] data() {
-    return data;
-  }
 
   int start(int field) {
     return bounds[firstBound + 2 * field];

@@ -29,11 +29,6 @@ public record CsvStyle(
     hasByteOrderMark |= isUnicode(encoding) && !encoding.equals(StandardCharsets.UTF_8);
   }
 
-  /** Returns the default style: UTF-8 without a byte order mark, and line feeds. */
-  public static CsvStyle of(char separator) {
-    return new CsvStyle(separator, true, StandardCharsets.UTF_8, false, false);
-  }
-
   /**
    * Returns the style that Excel opens by a double click. Excel splits UTF-8 at the list separator
    * of the user's region, and a line with {@code sep=} makes it ignore the byte order mark. Only

@@ -83,7 +83,11 @@ class ExportFileTest {
   private static ExportFile target(Path path, boolean overwrites) {
     TransferFormat format = TransferFormat.fromFileName(path).orElseThrow();
     return new ExportFile(
-        path, format, overwrites, CsvStyle.of(format == TransferFormat.TSV ? '\t' : ','));
+        path,
+        format,
+        overwrites,
+        new CsvStyle(
+            format == TransferFormat.TSV ? '\t' : ',', true, StandardCharsets.UTF_8, false, false));
   }
 
   private static ConsolePrompter silent() {
@@ -338,7 +342,11 @@ class ExportFileTest {
   void refusesANameThatPromisesAnotherCompression(String name) {
     TransferFormat format = TransferFormat.fromFileName(name).orElse(TransferFormat.CSV);
     assertThatThrownBy(
-            new ExportFile(directory.resolve(name), format, false, CsvStyle.of(','))
+            new ExportFile(
+                    directory.resolve(name),
+                    format,
+                    false,
+                    new CsvStyle(',', true, StandardCharsets.UTF_8, false, false))
                 ::requireWritable)
         .hasMessageContaining("compress");
   }

@@ -99,8 +99,9 @@ class ExportRoundTripTest {
       case 1 -> CsvStyle.forExcel(null);
       case 2 -> CsvStyle.forExcel(';');
       case 3 -> new CsvStyle(separator, true, StandardCharsets.UTF_8, true, false);
-      case 4 -> CsvStyle.of(seed % 2 == 0 ? '|' : '\001');
-      default -> CsvStyle.of(separator);
+      case 4 ->
+          new CsvStyle(seed % 2 == 0 ? '|' : '\001', true, StandardCharsets.UTF_8, false, false);
+      default -> new CsvStyle(separator, true, StandardCharsets.UTF_8, false, false);
     };
   }
 

@@ -15,6 +15,7 @@ import static io.nyala.semantics.kernel.date.DatePart.YEAR;
 import io.nyala.semantics.kernel.date.DateElement.Form;
 import io.nyala.semantics.text.CivilCalendar;
 import io.nyala.semantics.value.ByteRange;
+import io.nyala.semantics.value.ByteSearch;
 import io.nyala.semantics.value.DecimalDigits;
 import java.util.EnumSet;
 import java.util.List;
@@ -263,12 +264,7 @@ final class JavaDateParser {
   }
 
   private static boolean isAscii(byte[] data, int from, int end) {
-    for (int i = from; i < end; i++) {
-      if (data[i] < 0) {
-        return false;
-      }
-    }
-    return true;
+    return ByteSearch.indexOfNonAscii(data, from, end) == end;
   }
 
   private static boolean isDigit(int character) {

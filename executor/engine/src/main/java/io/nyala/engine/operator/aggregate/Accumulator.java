@@ -36,7 +36,9 @@ public interface Accumulator {
   void merge(int[] groups, int count, DecodedColumn[] state);
 
   /** Returns the partial results of the groups {@code from} to {@code from + count - 1}. */
-  Vector[] partialResults(int from, int count);
+  default Vector[] partialResults(int from, int count) {
+    return new Vector[] {finalResults(from, count)};
+  }
 
   /**
    * Computes a partial result for each row directly from the arguments, as if each row were a group

@@ -139,11 +139,6 @@ final class CollectAccumulator implements Accumulator {
   }
 
   @Override
-  public Vector[] partialResults(int from, int count) {
-    return new Vector[] {finalResults(from, count)};
-  }
-
-  @Override
   public Vector finalResults(int from, int count) {
     int[] starts = new int[count];
     int[] lengths = new int[count];

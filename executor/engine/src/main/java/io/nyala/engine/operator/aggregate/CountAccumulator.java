@@ -74,11 +74,6 @@ final class CountAccumulator implements Accumulator {
   }
 
   @Override
-  public Vector[] partialResults(int from, int count) {
-    return new Vector[] {finalResults(from, count)};
-  }
-
-  @Override
   public Vector[] convertEachRowToPartialResult(Vector[] arguments, int count) {
     long[] rows = new long[count];
     Arrays.fill(rows, 1);

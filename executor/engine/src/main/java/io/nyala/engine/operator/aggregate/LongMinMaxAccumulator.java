@@ -69,11 +69,6 @@ final class LongMinMaxAccumulator implements Accumulator {
     add(groups, count, state);
   }
 
-  @Override
-  public Vector[] partialResults(int from, int count) {
-    return new Vector[] {finalResults(from, count)};
-  }
-
   /** Returns the arguments unchanged, because the partial result of a single row is its value. */
   @Override
   public Vector[] convertEachRowToPartialResult(Vector[] arguments, int count) {

@@ -178,11 +178,6 @@ final class StoredValueAccumulator implements Accumulator {
     add(groups, count, state);
   }
 
-  @Override
-  public Vector[] partialResults(int from, int count) {
-    return new Vector[] {finalResults(from, count)};
-  }
-
   /**
    * Returns the arguments unchanged, because the partial result of a single row is its value. This
    * method is not called for a scalar subquery, because {@code single_value} is always computed in

@@ -109,11 +109,6 @@ public final class SplitQueue {
     append(first);
   }
 
-  /** Creates a queue that receives no further portions. */
-  public SplitQueue(List<AssignedSplit> splits, Collection<Lender> lenders, boolean sharesSplits) {
-    this(new SplitPortion(0, splits, 0), lenders, sharesSplits);
-  }
-
   private synchronized void append(SplitPortion portion) {
     pendingSplits.addAll(portion.splits());
     receivedSplitCount = portion.end();

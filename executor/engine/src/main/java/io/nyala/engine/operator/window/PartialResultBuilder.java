@@ -48,7 +48,8 @@ final class PartialResultBuilder {
             call.argumentTypes(),
             false,
             OptionalInt.empty(),
-            call.type()));
+            call.type(),
+            ""));
   }
 
   void reserveTotalBytes(long bytes) {

@@ -42,7 +42,7 @@ final class AccumulatorOracleTest {
     Accumulator accumulator =
         Accumulators.create(
             new AggregateCall(
-                function, List.of(), List.of(arguments), false, OptionalInt.empty(), result));
+                function, List.of(), List.of(arguments), false, OptionalInt.empty(), result, ""));
     accumulator.ensureGroupCount(1);
     return accumulator;
   }

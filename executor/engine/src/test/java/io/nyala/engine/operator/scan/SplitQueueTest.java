@@ -50,7 +50,8 @@ final class SplitQueueTest {
   /** More would wait here, while those who had them could have begun them. */
   @Test
   void aDriverTakesOverOneSplitAtATime() {
-    SplitQueue splits = new SplitQueue(List.of(), Collections.nCopies(3, lender), false);
+    SplitQueue splits =
+        new SplitQueue(new SplitPortion(0, List.of(), 0), Collections.nCopies(3, lender), false);
     splits.registerDriver();
     for (int i = 0; i < 5; i++) {
       assertThat(splits.pollSplit()).isNull();
@@ -72,7 +73,8 @@ final class SplitQueueTest {
 
   @Test
   void splitsThatNobodyWantsAreNotGivenAway() {
-    SplitQueue splits = new SplitQueue(List.of(split(0), split(1)), List.of(), false);
+    SplitQueue splits =
+        new SplitQueue(new SplitPortion(0, List.of(split(0), split(1)), 0), List.of(), false);
     splits.registerDriver();
     assertThat(splits.pollSplit()).isEqualTo(split(0));
     splits.unregisterDriver();

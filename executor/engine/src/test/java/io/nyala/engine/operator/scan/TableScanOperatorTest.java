@@ -3,6 +3,7 @@ package io.nyala.engine.operator.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.engine.memory.MemoryPool;
+import io.nyala.engine.plan.SplitPortion;
 import io.nyala.engine.runtimefilter.RuntimeFilterPushdown;
 import io.nyala.engine.runtimefilter.RuntimeSplitFilter;
 import io.nyala.engine.testing.Contexts;
@@ -79,7 +80,10 @@ class TableScanOperatorTest {
   private TableScanOperator scan(int splits, long memory) {
     SplitQueue queue =
         new SplitQueue(
-            IntStream.range(0, splits).mapToObj(SplitQueueTest::split).toList(), List.of(), false);
+            new SplitPortion(
+                0, IntStream.range(0, splits).mapToObj(SplitQueueTest::split).toList(), 0),
+            List.of(),
+            false);
     return new TableScanOperator(
         Contexts.context(MemoryPool.root("test", memory), new CancellationToken(), 100),
         SCAN,

@@ -60,7 +60,8 @@ class WriteAuthorizationTest {
         false,
         StatisticsSpec.NONE,
         decision,
-        details);
+        details,
+        Map.of());
   }
 
   private static AccessDecision decision(String user, String queryId, String staging) {

@@ -96,7 +96,7 @@ final class LinearFrameAggregationTest {
 
   private static List<WindowCall> calls(WindowFrame frame) {
     return List.of(
-        new WindowCall("count", List.of(), List.of(), 0, false, frame, DataType.BIGINT),
+        new WindowCall("count", List.of(), List.of(), 0, false, false, frame, DataType.BIGINT, ""),
         call("count", 4, frame, DataType.BIGINT),
         call("sum", 2, frame, DataType.BIGINT),
         call("sum", 3, frame, DataType.DOUBLE),
@@ -112,7 +112,7 @@ final class LinearFrameAggregationTest {
 
   private static WindowCall call(String function, int column, WindowFrame frame, DataType type) {
     return new WindowCall(
-        function, List.of(column), List.of(TYPES.get(column)), 0, false, frame, type);
+        function, List.of(column), List.of(TYPES.get(column)), 0, false, false, frame, type, "");
   }
 
   private Bound randomBound(BoundKind unbounded) {

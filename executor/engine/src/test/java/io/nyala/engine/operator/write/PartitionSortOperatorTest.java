@@ -12,6 +12,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,8 @@ final class PartitionSortOperatorTest {
             false,
             any.statistics(),
             any.decision(),
-            any.details());
+            any.details(),
+            Map.of());
     long[] days = LongStream.range(0, 1024).map(row -> row % 31).toArray();
     try (PartitionSortOperator sort =
         new PartitionSortOperator(

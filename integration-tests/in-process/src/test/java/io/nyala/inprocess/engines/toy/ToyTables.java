@@ -192,7 +192,8 @@ public final class ToyTables implements TableProvider {
           false,
           StatisticsSpec.NONE,
           options.decision(),
-          DETAILS);
+          DETAILS,
+          Map.of());
     }
 
     @Override

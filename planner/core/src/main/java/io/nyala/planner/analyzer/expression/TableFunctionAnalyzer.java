@@ -200,10 +200,7 @@ public final class TableFunctionAnalyzer {
             .orElseGet(() -> TableFunctionPlan.of(call, values, analyzer.callBuilder()));
     analyzer.markColumnsAffectResult();
     int width = keptFields.isEmpty() ? 0 : input.rel().getRowType().getFieldCount();
-    List<RexNode> row = new ArrayList<>();
-    for (int i = 0; i < width; i++) {
-      row.add(RexInputRef.of(i, input.rel().getRowType()));
-    }
+    List<RexNode> row = Projection.firstFields(input.rel(), width);
     row.addAll(functionPlan.inputExpressions());
     RelNode rel = Projection.of(input.rel(), row, input.correlationVariables());
     if (functionPlan.isUnnested()) {
@@ -216,10 +213,7 @@ public final class TableFunctionAnalyzer {
     List<RexNode> functionColumns =
         functionPlan.buildOutputColumns(functionInputs, analyzer.callBuilder());
     requireAliasCount(columnAliases, functionColumns.size(), call.location());
-    List<RexNode> output = new ArrayList<>();
-    for (int i = 0; i < width; i++) {
-      output.add(RexInputRef.of(i, rel.getRowType()));
-    }
+    List<RexNode> output = Projection.firstFields(rel, width);
     output.addAll(functionColumns);
     List<Field> fields = new ArrayList<>(keptFields);
     for (int i = 0; i < functionColumns.size(); i++) {

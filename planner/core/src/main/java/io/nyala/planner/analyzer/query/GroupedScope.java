@@ -198,10 +198,7 @@ final class GroupedScope {
     if (columns.stream().noneMatch(UserSqlFunction::isUserAggregateCall)) {
       return copies;
     }
-    List<RexNode> all = new ArrayList<>();
-    for (int i = 0; i < firstColumnPosition; i++) {
-      all.add(RexInputRef.of(i, copies.getRowType()));
-    }
+    List<RexNode> all = Projection.firstFields(copies, firstColumnPosition);
     all.addAll(columnsAfterCopy);
     return Projection.of(copies, all);
   }

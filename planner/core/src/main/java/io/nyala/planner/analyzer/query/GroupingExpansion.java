@@ -107,9 +107,7 @@ final class GroupingExpansion {
                   builder.makeNullLiteral(RelTypes.nullable(builder.getTypeFactory(), type)))));
     }
     columns.add(RexInputRef.of(fieldCount, joined.getRowType()));
-    for (int i = 0; i < fieldCount; i++) {
-      columns.add(RexInputRef.of(i, joined.getRowType()));
-    }
+    columns.addAll(Projection.firstFields(joined, fieldCount));
     return Projection.of(joined, columns);
   }
 
@@ -194,9 +192,7 @@ final class GroupingExpansion {
     RelNode row = LogicalAggregate.create(emptyInput, List.of(), ImmutableBitSet.of(), null, calls);
     List<RexNode> columns = new ArrayList<>();
     columns.add(emptySetId);
-    for (int i = 0; i < calls.size(); i++) {
-      columns.add(RexInputRef.of(i, row.getRowType()));
-    }
+    columns.addAll(Projection.firstFields(row, calls.size()));
     return Projection.of(row, columns);
   }
 

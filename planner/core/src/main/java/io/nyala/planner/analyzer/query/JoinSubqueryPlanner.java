@@ -134,10 +134,7 @@ final class JoinSubqueryPlanner {
     RexNode finalCondition = withPlaceholders.accept(new PlaceholderResolver(newLeft, newRight));
     RelNode join =
         LogicalJoin.create(newLeft, newRight, List.of(), finalCondition, Set.of(), joinType);
-    List<RexNode> outputColumns = new ArrayList<>();
-    for (int i = 0; i < leftFieldCount; i++) {
-      outputColumns.add(RexInputRef.of(i, join.getRowType()));
-    }
+    List<RexNode> outputColumns = Projection.firstFields(join, leftFieldCount);
     if (joinType.projectsRight()) {
       for (int i = 0; i < right.getRowType().getFieldCount(); i++) {
         outputColumns.add(
@@ -279,10 +276,7 @@ final class JoinSubqueryPlanner {
       if (computedColumns.isEmpty()) {
         return input;
       }
-      List<RexNode> all = new ArrayList<>();
-      for (int i = 0; i < input.getRowType().getFieldCount(); i++) {
-        all.add(RexInputRef.of(i, input.getRowType()));
-      }
+      List<RexNode> all = Projection.allFields(input);
       all.addAll(computedColumns);
       boolean correlated =
           computedColumns.stream()

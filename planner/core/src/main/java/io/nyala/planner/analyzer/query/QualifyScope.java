@@ -4,7 +4,6 @@ import io.nyala.planner.analyzer.scope.Scope;
 import io.nyala.planner.logical.IndexedList;
 import io.nyala.planner.logical.NyalaWindowFunction;
 import io.nyala.planner.logical.Projection;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.logical.LogicalFilter;
@@ -47,10 +46,7 @@ final class QualifyScope {
   Scope applyFilter(RexNode condition) {
     RexNode rewritten = replaceWindowCalls(condition);
     RelNode input = inputScope.rel();
-    List<RexNode> columns = new ArrayList<>();
-    for (int i = 0; i < input.getRowType().getFieldCount(); i++) {
-      columns.add(RexInputRef.of(i, input.getRowType()));
-    }
+    List<RexNode> columns = Projection.allFields(input);
     columns.addAll(windowCalls.values());
     RelNode filtered =
         LogicalFilter.create(

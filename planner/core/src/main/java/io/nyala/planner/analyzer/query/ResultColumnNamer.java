@@ -1,5 +1,6 @@
 package io.nyala.planner.analyzer.query;
 
+import io.nyala.planner.logical.RexWalk;
 import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.Query;
 import io.nyala.planner.parser.SqlExpression;
@@ -7,7 +8,6 @@ import java.util.HashSet;
 import java.util.Set;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
-import org.apache.calcite.rex.RexVisitorImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,14 +24,7 @@ final class ResultColumnNamer {
    */
   void recordOutputColumn(String name, RexNode node) {
     usedNames.add(name);
-    node.accept(
-        new RexVisitorImpl<@Nullable Void>(true) {
-          @Override
-          public @Nullable Void visitOver(RexOver over) {
-            windowCallCount++;
-            return null;
-          }
-        });
+    windowCallCount += RexWalk.outermost(RexOver.class, node).size();
   }
 
   /**

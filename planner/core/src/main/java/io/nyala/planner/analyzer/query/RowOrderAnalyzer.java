@@ -68,10 +68,7 @@ final class RowOrderAnalyzer {
         analyzer.markColumnsAffectResult();
       }
     }
-    List<RexNode> columns = new ArrayList<>();
-    for (int i = 0; i < rows.fields().size(); i++) {
-      columns.add(RexInputRef.of(i, rows.rel().getRowType()));
-    }
+    List<RexNode> columns = Projection.firstFields(rows.rel(), rows.fields().size());
     RelNode sorted = applyOrdering(rows.rel(), columns, keys, resultOrder, scope);
     return new AnalyzedQuery(sorted, rows.fields());
   }
@@ -143,10 +140,7 @@ final class RowOrderAnalyzer {
     if (columnsAndKeys.size() == columns.size()) {
       return sorted;
     }
-    List<RexNode> outputColumns = new ArrayList<>();
-    for (int i = 0; i < columns.size(); i++) {
-      outputColumns.add(RexInputRef.of(i, sorted.getRowType()));
-    }
+    List<RexNode> outputColumns = Projection.firstFields(sorted, columns.size());
     return Projection.of(sorted, outputColumns);
   }
 

@@ -41,7 +41,6 @@ import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.logical.LogicalAggregate;
 import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rel.logical.LogicalValues;
-import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
 import org.apache.calcite.rex.RexUtil;
@@ -589,10 +588,7 @@ final class SelectAnalyzer {
     RelNode distinct =
         LogicalAggregate.create(
             projected, List.of(), ImmutableBitSet.range(columns.size()), null, List.of());
-    List<RexNode> outputs = new ArrayList<>();
-    for (int i = 0; i < columns.size(); i++) {
-      outputs.add(RexInputRef.of(i, distinct.getRowType()));
-    }
+    List<RexNode> outputs = Projection.firstFields(distinct, columns.size());
     IndexedList<RexNode> positions = new IndexedList<>();
     columns.forEach(positions::append);
     List<RexNode> distinctKeys = new ArrayList<>();

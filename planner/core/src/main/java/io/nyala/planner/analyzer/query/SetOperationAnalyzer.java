@@ -158,7 +158,7 @@ final class SetOperationAnalyzer {
     int keys = sides.get(0).getRowType().getFieldCount();
     List<RelNode> taggedInputs = new ArrayList<>();
     for (RelNode side : sides) {
-      List<RexNode> columns = referencesToAllColumns(side);
+      List<RexNode> columns = Projection.allFields(side);
       columns.add(
           analysisContext.rexBuilder().literal(taggedInputs.isEmpty() ? 0L : 1L, DataType.BIGINT));
       taggedInputs.add(Projection.of(side, columns));
@@ -178,18 +178,10 @@ final class SetOperationAnalyzer {
    * so on.
    */
   private RelNode addCopyNumberColumn(RelNode input) {
-    List<RexNode> columns = referencesToAllColumns(input);
+    List<RexNode> columns = Projection.allFields(input);
     List<RexNode> numbered = new ArrayList<>(columns);
     numbered.add(WindowAnalyzer.buildUnorderedRowNumber(analysisContext.rexBuilder(), columns));
     return Projection.of(input, numbered);
-  }
-
-  private static List<RexNode> referencesToAllColumns(RelNode input) {
-    List<RexNode> references = new ArrayList<>();
-    for (int i = 0; i < input.getRowType().getFieldCount(); i++) {
-      references.add(RexInputRef.of(i, input.getRowType()));
-    }
-    return references;
   }
 
   /**
@@ -205,10 +197,7 @@ final class SetOperationAnalyzer {
                 RexInputRef.of(counted.getRowType().getFieldCount() - 1, counted.getRowType()),
                 analysisContext.rexBuilder().literal(value, DataType.BIGINT));
     RelNode filtered = LogicalFilter.create(counted, condition);
-    List<RexNode> output = new ArrayList<>();
-    for (int i = 0; i < columns; i++) {
-      output.add(RexInputRef.of(i, filtered.getRowType()));
-    }
+    List<RexNode> output = Projection.firstFields(filtered, columns);
     return Projection.of(filtered, output);
   }
 

@@ -70,28 +70,16 @@ public record Field(
 
   /** Returns a copy of the field whose position is increased by {@code offset}. */
   public Field withPositionShifted(int offset) {
-    return new Field(
-        qualifier,
-        database,
-        name,
-        type,
-        position < 0 ? position : position + offset,
-        tableColumn,
-        sourceTableColumns,
-        visibility);
+    return with(position < 0 ? position : position + offset, visibility);
   }
 
   /** Returns a copy of the field that is reachable only by its qualified name. */
   public Field asQualifiedOnly() {
-    return new Field(
-        qualifier,
-        database,
-        name,
-        type,
-        position,
-        tableColumn,
-        sourceTableColumns,
-        Visibility.QUALIFIED_ONLY);
+    return with(position, Visibility.QUALIFIED_ONLY);
+  }
+
+  private Field with(int at, Visibility visible) {
+    return new Field(qualifier, database, name, type, at, tableColumn, sourceTableColumns, visible);
   }
 
   /** Returns whether {@code SELECT *} includes the column. */

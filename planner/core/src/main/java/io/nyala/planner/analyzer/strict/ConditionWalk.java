@@ -1,6 +1,7 @@
 package io.nyala.planner.analyzer.strict;
 
 import io.nyala.planner.context.PlannerContext;
+import io.nyala.planner.logical.RexWalk;
 import io.nyala.planner.logical.SecureScan;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableName;
@@ -16,8 +17,6 @@ import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rel.core.Sort;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexShuttle;
-import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.util.ImmutableBitSet;
 
@@ -167,14 +166,7 @@ record ConditionWalk(PlannerContext context, List<TableName> namedTables) {
   }
 
   private void visitSubqueries(RelNode rel) {
-    rel.accept(
-        new RexShuttle() {
-          @Override
-          public RexNode visitSubQuery(RexSubQuery subquery) {
-            visit(subquery.rel, List.of());
-            return subquery;
-          }
-        });
+    RexWalk.subqueriesOf(rel).forEach(subquery -> visit(subquery.rel, List.of()));
   }
 
   private static List<Condition> with(List<Condition> conditions, RexNode added) {

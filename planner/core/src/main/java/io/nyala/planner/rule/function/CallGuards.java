@@ -1,6 +1,7 @@
 package io.nyala.planner.rule.function;
 
 import io.nyala.planner.logical.NyalaFunction;
+import io.nyala.planner.logical.RexWalk;
 import io.nyala.planner.rule.ExpressionTraits;
 import io.nyala.planner.rule.Leakproof;
 import java.util.ArrayList;
@@ -179,25 +180,17 @@ final class CallGuards {
    */
   private List<List<RexNode>> paths(RexCall call) {
     RexShuttle removal =
-        new RexShuttle() {
-          @Override
-          public RexNode visitCall(RexCall other) {
-            if (NondeterministicCalls.isCopy(other, call)) {
-              return builder.makeNullLiteral(call.getType());
-            }
-            return other.getOperator().isDeterministic() ? super.visitCall(other) : other;
-          }
-
-          @Override
-          public RexNode visitOver(RexOver over) {
-            return over;
-          }
-
-          @Override
-          public RexNode visitSubQuery(RexSubQuery subQuery) {
-            return subQuery;
-          }
-        };
+        RexWalk.replacing(
+            RexCall.class,
+            other -> {
+              if (other instanceof RexOver || other instanceof RexSubQuery) {
+                return other;
+              }
+              if (NondeterministicCalls.isCopy(other, call)) {
+                return builder.makeNullLiteral(call.getType());
+              }
+              return other.getOperator().isDeterministic() ? null : other;
+            });
     return pathsByOperator.getOrDefault(call.getOperator(), List.of()).stream()
         .map(path -> removal.visitList(path))
         .toList();

@@ -1,5 +1,6 @@
 package io.nyala.planner.rule.function;
 
+import io.nyala.planner.logical.RexWalk;
 import io.nyala.planner.logical.UserSqlFunction;
 import io.nyala.planner.rule.BottomUpRewriter;
 import io.nyala.planner.rule.ExpressionTraits;
@@ -18,7 +19,7 @@ import org.apache.calcite.rel.core.JoinRelType;
 import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexShuttle;
+import org.apache.calcite.rex.RexOver;
 import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
@@ -50,25 +51,15 @@ public final class NondeterministicCallExtraction {
   }
 
   private static boolean containsCall(RelNode rel) {
-    boolean[] found = {false};
-    rel.accept(
-        new RexShuttle() {
-          @Override
-          public RexNode visitCall(RexCall call) {
-            found[0] |= NondeterministicCalls.isNondeterministicScalarCall(call);
-            return super.visitCall(call);
-          }
-
-          @Override
-          public RexNode visitSubQuery(RexSubQuery subQuery) {
-            found[0] |= containsCall(subQuery.rel);
-            return super.visitSubQuery(subQuery);
-          }
-        });
-    for (RelNode input : rel.getInputs()) {
-      found[0] |= containsCall(input);
+    for (RexCall call : RexWalk.callsOf(rel)) {
+      if (call instanceof RexSubQuery subQuery
+          ? containsCall(subQuery.rel)
+          : !(call instanceof RexOver)
+              && NondeterministicCalls.isNondeterministicScalarCall(call)) {
+        return true;
+      }
     }
-    return found[0];
+    return rel.getInputs().stream().anyMatch(NondeterministicCallExtraction::containsCall);
   }
 
   /** Extracts the calls that HAVING or QUALIFY shares with the SELECT list through an alias. */

@@ -99,14 +99,7 @@ final class NondeterministicCalls {
   }
 
   private static int countReferences(Expression expression, int column) {
-    if (expression instanceof Expression.ColumnReference reference) {
-      return reference.index() == column ? 1 : 0;
-    }
-    int count = 0;
-    for (Expression child : expression.children()) {
-      count += countReferences(child, column);
-    }
-    return count;
+    return (int) expression.columnIndexes().filter(index -> index == column).count();
   }
 
   private final class Finder extends RexShuttle {

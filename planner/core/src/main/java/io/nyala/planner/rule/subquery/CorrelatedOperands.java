@@ -12,6 +12,7 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.rex.RexUtil;
+import org.apache.calcite.util.ImmutableIntList;
 
 /**
  * Moves an operand of a subquery predicate into a projection if the operand refers to an outer
@@ -98,11 +99,7 @@ final class CorrelatedOperands {
     }
 
     List<Integer> originalFields() {
-      List<Integer> fields = new ArrayList<>();
-      for (int i = 0; i < input.getRowType().getFieldCount(); i++) {
-        fields.add(i);
-      }
-      return fields;
+      return ImmutableIntList.identity(input.getRowType().getFieldCount());
     }
 
     RelNode inputWithOperands() {

@@ -2,6 +2,7 @@ package io.nyala.planner.rule.subquery;
 
 import com.google.common.collect.ImmutableList;
 import io.nyala.planner.logical.ReferencedFields;
+import io.nyala.planner.logical.RexWalk;
 import io.nyala.planner.rule.ExpressionTraits;
 import io.nyala.planner.rule.RelNodes;
 import java.util.ArrayList;
@@ -20,14 +21,11 @@ import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
-import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.rex.RexUtil;
-import org.apache.calcite.rex.RexVisitorImpl;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.util.ImmutableBitSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a scalar subquery to a join if the subquery is an aggregate without GROUP BY. A
@@ -77,18 +75,9 @@ final class ScalarAggregateSubquery {
   }
 
   private static List<RexSubQuery> findScalarSubqueries(RexNode expression) {
-    List<RexSubQuery> found = new ArrayList<>();
-    expression.accept(
-        new RexVisitorImpl<Void>(true) {
-          @Override
-          public @Nullable Void visitSubQuery(RexSubQuery subQuery) {
-            if (subQuery.getKind() == SqlKind.SCALAR_QUERY) {
-              found.add(subQuery);
-            }
-            return null;
-          }
-        });
-    return found;
+    return RexWalk.outermost(RexSubQuery.class, expression).stream()
+        .filter(subQuery -> subQuery.getKind() == SqlKind.SCALAR_QUERY)
+        .toList();
   }
 
   private static Optional<JoinedSubquery> tryJoin(
@@ -179,12 +168,7 @@ final class ScalarAggregateSubquery {
 
   private static RexNode replaceSubquery(RexNode expression, RexSubQuery subQuery, RexNode value) {
     return expression.accept(
-        new RexShuttle() {
-          @Override
-          public RexNode visitSubQuery(RexSubQuery candidate) {
-            return candidate.equals(subQuery) ? value : candidate;
-          }
-        });
+        RexWalk.replacing(RexSubQuery.class, each -> each.equals(subQuery) ? value : each));
   }
 
   /**

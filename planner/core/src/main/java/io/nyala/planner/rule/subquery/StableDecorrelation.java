@@ -1,5 +1,6 @@
 package io.nyala.planner.rule.subquery;
 
+import io.nyala.planner.logical.RexWalk;
 import io.nyala.planner.logical.SharedRows;
 import io.nyala.planner.rule.BottomUpRewriter;
 import io.nyala.planner.rule.ExpressionTraits;
@@ -23,7 +24,7 @@ import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rel.logical.LogicalUnion;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexShuttle;
+import org.apache.calcite.rex.RexOver;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlOperator;
 
@@ -191,16 +192,13 @@ final class StableDecorrelation {
     IdentityHashMap<SqlOperator, Integer> counts = new IdentityHashMap<>();
     for (RelNode node : computedNodes(rel)) {
       Set<SqlOperator> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-      node.accept(
-          new RexShuttle() {
-            @Override
-            public RexNode visitCall(RexCall call) {
-              if (!call.getOperator().isDeterministic() && seen.add(call.getOperator())) {
-                counts.merge(call.getOperator(), 1, Integer::sum);
-              }
-              return super.visitCall(call);
-            }
-          });
+      for (RexCall call : RexWalk.callsOf(node)) {
+        if (!(call instanceof RexOver)
+            && !call.getOperator().isDeterministic()
+            && seen.add(call.getOperator())) {
+          counts.merge(call.getOperator(), 1, Integer::sum);
+        }
+      }
     }
     return counts;
   }

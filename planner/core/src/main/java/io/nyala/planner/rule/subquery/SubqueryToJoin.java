@@ -26,6 +26,7 @@ import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.util.ImmutableIntList;
 
 /**
  * Converts the most common subqueries in WHERE and HAVING to joins. Subqueries of other forms are
@@ -125,11 +126,7 @@ public final class SubqueryToJoin {
     RelNode filtered =
         RelNodes.filter(
             input, withoutScalars, correlationVariablesStillNeeded(withoutScalars, variables));
-    List<Integer> original = new ArrayList<>();
-    for (int i = 0; i < fields; i++) {
-      original.add(i);
-    }
-    return RelNodes.projectFields(filtered, original);
+    return RelNodes.projectFields(filtered, ImmutableIntList.identity(fields));
   }
 
   private static Set<CorrelationId> correlationVariablesStillNeeded(

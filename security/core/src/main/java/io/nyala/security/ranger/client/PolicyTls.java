@@ -5,16 +5,15 @@ import io.nyala.security.authentication.Loopback;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.TrustStores;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * Enforces TLS between the policy admin (the server that stores policies) and its clients. SPNEGO
@@ -73,14 +72,7 @@ public final class PolicyTls {
       return Optional.empty();
     }
     try (InputStream in = Files.newInputStream(Path.of(file))) {
-      KeyStore store = KeyStore.getInstance("PKCS12");
-      store.load(in, null);
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(store);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return Optional.of(context);
+      return Optional.of(TrustStores.clientContext(TrustStores.readPkcs12(in)));
     } catch (IOException | GeneralSecurityException e) {
       throw invalidConfigurationError(
           "nyala.policy.admin.tls.truststore: " + file + " cannot be read: " + e.getMessage());

@@ -99,11 +99,6 @@ public final class CatalogStatementFactory {
   public static CompiledStatement cancellableAction(Consumer<CancellationToken> action) {
     return new CompiledStatement() {
       @Override
-      public Optional<ResultSchema> schema() {
-        return Optional.empty();
-      }
-
-      @Override
       public long run(ResultConsumer consumer, CancellationToken cancellation) {
         cancellation.check();
         action.accept(cancellation);

@@ -1,19 +1,15 @@
 package io.nyala.server.ddl.task;
 
+import io.nyala.semantics.vector.Literals;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.ResultSchema.ResultColumn;
+import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.type.DataType;
-import io.nyala.spi.vector.BytesVector;
-import io.nyala.spi.vector.DoubleVector;
-import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,61 +62,27 @@ public final class TextRows {
           rows.subList(from, Math.min(rows.size(), from + ROWS_PER_BATCH));
       Vector[] vectors = new Vector[columnCount];
       for (int column = 0; column < columnCount; column++) {
-        vectors[column] =
-            switch (resultColumns.get(column).type().kind()) {
-              case BOOLEAN, BIGINT -> toNumberVector(batchRows, column);
-              case DOUBLE -> toDoubleVector(batchRows, column);
-              default -> toStringVector(batchRows, column);
-            };
+        vectors[column] = toVector(batchRows, column);
       }
       consumer.accept(new VectorBatch(batchRows.size(), vectors));
     }
   }
 
-  private static Vector toNumberVector(List<@Nullable String[]> batchRows, int column) {
-    long[] values = new long[batchRows.size()];
-    boolean[] nulls = new boolean[values.length];
-    boolean anyNull = false;
-    for (int i = 0; i < values.length; i++) {
-      String cell = batchRows.get(i)[column];
-      if (cell == null) {
-        nulls[i] = true;
-        anyNull = true;
-      } else {
-        values[i] = cell.equals("true") ? 1 : cell.equals("false") ? 0 : Long.parseLong(cell);
-      }
-    }
-    return new LongVector(values.length, anyNull ? nulls : null, values);
-  }
-
-  private static Vector toDoubleVector(List<@Nullable String[]> batchRows, int column) {
-    return new DoubleVector(
-        batchRows.size(),
-        null,
+  private Vector toVector(List<@Nullable String[]> batchRows, int column) {
+    DataType type = resultColumns.get(column).type();
+    return Literals.toVector(
+        type,
         batchRows.stream()
-            .mapToDouble(row -> Double.parseDouble(Objects.requireNonNull(row[column])))
-            .toArray());
+            .map(row -> new Literal(type, row[column] == null ? null : parse(row[column], type)))
+            .toList());
   }
 
-  private static Vector toStringVector(List<@Nullable String[]> batchRows, int column) {
-    int size = batchRows.size();
-    boolean[] nulls = new boolean[size];
-    boolean anyNull = false;
-    int[] starts = new int[size];
-    int[] lengths = new int[size];
-    ByteArrayOutputStream data = new ByteArrayOutputStream();
-    for (int i = 0; i < size; i++) {
-      String cell = batchRows.get(i)[column];
-      if (cell == null) {
-        nulls[i] = true;
-        anyNull = true;
-      } else {
-        byte[] bytes = cell.getBytes(StandardCharsets.UTF_8);
-        starts[i] = data.size();
-        lengths[i] = bytes.length;
-        data.writeBytes(bytes);
-      }
-    }
-    return new BytesVector(size, anyNull ? nulls : null, data.toByteArray(), starts, lengths);
+  private static Object parse(String cell, DataType type) {
+    return switch (type.kind()) {
+      case BOOLEAN -> cell.equals("true") || cell.equals("1");
+      case INT, BIGINT -> Long.valueOf(cell);
+      case DOUBLE -> Double.valueOf(cell);
+      default -> cell;
+    };
   }
 }

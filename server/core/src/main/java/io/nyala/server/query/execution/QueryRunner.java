@@ -88,17 +88,7 @@ public interface QueryRunner {
     }
 
     public RunOptions withSupervisor(RunSupervisor other) {
-      return new RunOptions(
-          batchRows,
-          mayCompileExpressions,
-          forcesSpill,
-          memoryLimitBytes,
-          maxExecutors,
-          hiddenNodes,
-          profiledPlan,
-          prunesAtRunTime,
-          preliminaryAdmission,
-          other);
+      return with(memoryLimitBytes, hiddenNodes, profiledPlan, other);
     }
 
     public boolean isPreliminary() {
@@ -106,45 +96,30 @@ public interface QueryRunner {
     }
 
     public RunOptions withHiddenNodes(Set<Integer> nodes) {
-      return new RunOptions(
-          batchRows,
-          mayCompileExpressions,
-          forcesSpill,
-          memoryLimitBytes,
-          maxExecutors,
-          nodes,
-          profiledPlan,
-          prunesAtRunTime,
-          preliminaryAdmission,
-          supervisor);
+      return with(memoryLimitBytes, nodes, profiledPlan, supervisor);
     }
 
     RunOptions withMemoryLimit(long bytes) {
+      return with(bytes, hiddenNodes, profiledPlan, supervisor);
+    }
+
+    public RunOptions withProfiledPlan(ProfiledPlan plan) {
+      return with(memoryLimitBytes, hiddenNodes, Optional.of(plan), supervisor);
+    }
+
+    private RunOptions with(
+        long bytes, Set<Integer> nodes, Optional<ProfiledPlan> plan, RunSupervisor watcher) {
       return new RunOptions(
           batchRows,
           mayCompileExpressions,
           forcesSpill,
           bytes,
           maxExecutors,
-          hiddenNodes,
-          profiledPlan,
+          nodes,
+          plan,
           prunesAtRunTime,
           preliminaryAdmission,
-          supervisor);
-    }
-
-    public RunOptions withProfiledPlan(ProfiledPlan plan) {
-      return new RunOptions(
-          batchRows,
-          mayCompileExpressions,
-          forcesSpill,
-          memoryLimitBytes,
-          maxExecutors,
-          hiddenNodes,
-          Optional.of(plan),
-          prunesAtRunTime,
-          preliminaryAdmission,
-          supervisor);
+          watcher);
     }
 
     /** Returns the options for a query that runs before the statement's own plan. */

@@ -9,7 +9,6 @@ import io.nyala.server.query.execution.QueryRunner;
 import io.nyala.server.query.execution.QueryRunner.RunOptions;
 import io.nyala.server.query.execution.SharedAdmission;
 import io.nyala.server.statement.ExecutionListener;
-import io.nyala.server.statement.QueryProgress;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.workload.StatementWorkload;
 import io.nyala.server.workload.pool.LimitAction;
@@ -264,9 +263,6 @@ public final class PreliminaryQueries implements AutoCloseable {
     public void log(String line) {
       statement.log(line);
     }
-
-    @Override
-    public void progress(QueryProgress progress) {}
 
     @Override
     public Optional<StatementWorkload> workload() {

@@ -11,7 +11,7 @@ import java.util.List;
  * misspelled limit or condition cannot go unnoticed. Each error names the path of the wrong value
  * in the document.
  */
-final class JsonFields {
+public final class JsonFields {
   private static final int MAX_QUOTED_LENGTH = 80;
 
   private final JsonNode object;
@@ -43,7 +43,8 @@ final class JsonFields {
         ErrorCode.INVALID_CONFIGURATION, "The pool definition is not valid: " + cause + ".");
   }
 
-  private static String shorten(String text) {
+  /** Makes a user's text fit for a message. */
+  public static String shorten(String text) {
     String printable = text.replaceAll("\\p{Cntrl}", " ");
     return text.length() <= MAX_QUOTED_LENGTH
         ? printable

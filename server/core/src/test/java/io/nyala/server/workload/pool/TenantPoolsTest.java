@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nyala.engine.config.Pools;
 import io.nyala.server.workload.StatementWorkload;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.tenant.Tenant;
 import io.nyala.spi.tenant.Tenants;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +51,16 @@ final class TenantPoolsTest {
     Optional<String> pool = Optional.of(poolOfSales.replace('\'', '"'));
     tenants.replace(
         List.of(
-            new Tenant("sales", List.of("orders"), none, none, pool, List.of(), List.of()),
+            new Tenant(
+                "sales",
+                List.of("orders"),
+                none,
+                none,
+                pool,
+                List.of(),
+                List.of(),
+                Instant.EPOCH,
+                SqlDialect.HIVE),
             Tenant.of("hr", "staff")));
   }
 

@@ -81,15 +81,6 @@ public record OwnerRoutes(
     policies = policies.withoutRetries();
   }
 
-  public OwnerRoutes(
-      TableRoutes tables,
-      AdministeredPolicies policies,
-      MonitoringAccess access,
-      MetastoreCatalog metastore,
-      StorageContents contents) {
-    this(tables, policies, access, metastore, contents, new DependentViews(metastore));
-  }
-
   public void addTo(WebRoutes routes) {
     // POST, because another site could trigger this expensive work with GET.
     routes.addPost("/api/ui/table/access", this::accessToTable);

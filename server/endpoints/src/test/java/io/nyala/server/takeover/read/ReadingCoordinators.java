@@ -1,5 +1,6 @@
 package io.nyala.server.takeover.read;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.server.metadata.CatalogListing;
 import io.nyala.server.operation.OperationLimits;
 import io.nyala.server.query.SqlCompiler;
@@ -7,13 +8,15 @@ import io.nyala.server.takeover.TwoCoordinators;
 import io.nyala.server.thrift.TestEndpoint;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** Two coordinators that take over each other's reads. A result spools at most 1 MB. */
 public final class ReadingCoordinators implements AutoCloseable {
-  private static final OperationLimits LIMITS = new OperationLimits(1 << 20, 8 << 20, 10, 10);
+  private static final OperationLimits LIMITS =
+      new OperationLimits(1 << 20, 8 << 20, 10, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER);
 
   public final InMemoryFiles files = new InMemoryFiles();
   public final TwoCoordinators pair;

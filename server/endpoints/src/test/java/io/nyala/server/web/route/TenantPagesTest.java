@@ -22,6 +22,7 @@ import io.nyala.server.web.WebRoutes;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.tenant.StorageUsage;
 import io.nyala.spi.tenant.Tenant;
 import io.nyala.spi.tenant.Tenants;
@@ -95,7 +96,9 @@ final class TenantPagesTest {
                 OptionalLong.of(10_000),
                 Optional.empty(),
                 List.of(),
-                List.of())));
+                List.of(),
+                Instant.EPOCH,
+                SqlDialect.HIVE)));
     MonitoringAccess access = new MonitoringAccess(policies, Set.of("hue"), entry -> {}, tenants);
     QueryHistory history = TestHistories.inMemory(access);
     TestHistories.add(

@@ -2,6 +2,7 @@ package io.nyala.storage.iceberg.rest;
 
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.TrustStores;
 import io.nyala.storage.config.RestCatalogConfig;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,9 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -35,7 +34,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,19 +76,11 @@ final class CatalogHttpClient {
 
   private static SSLContext tlsContext(RestCatalogConfig config) {
     try (InputStream in = Files.newInputStream(Path.of(config.truststore()))) {
-      KeyStore trusted = KeyStore.getInstance("PKCS12");
-      trusted.load(null, null);
-      for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-        trusted.setCertificateEntry("trusted-" + trusted.size(), one);
-      }
+      KeyStore trusted = TrustStores.readPem(in);
       if (trusted.size() == 0) {
         throw new CertificateException("the file contains no certificate");
       }
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(trusted);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
+      return TrustStores.clientContext(trusted);
     } catch (IOException | GeneralSecurityException e) {
       throw new NyalaException(
           ErrorCode.INVALID_CONFIGURATION,

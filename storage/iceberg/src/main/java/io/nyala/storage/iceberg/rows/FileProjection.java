@@ -6,7 +6,6 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression;
-import io.nyala.spi.expression.Expression.ColumnReference;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.source.FieldId;
 import io.nyala.spi.source.IcebergFile;
@@ -181,9 +180,7 @@ final class FileProjection {
   }
 
   private boolean canPushDown(Expression condition) {
-    return condition instanceof ColumnReference column
-        ? !columnsWithoutPushdown.get(column.index())
-        : condition.children().stream().allMatch(this::canPushDown);
+    return condition.columnIndexes().noneMatch(columnsWithoutPushdown::get);
   }
 
   /**

@@ -4,6 +4,7 @@ import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.format.FileReader;
+import io.nyala.storage.format.ForwardingReader;
 import io.nyala.storage.format.RowNumbers;
 import java.io.IOException;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts the batches of an ORC, Parquet or Avro reader to batches of the Iceberg table's columns.
  */
-final class ProjectedReader implements FileReader {
+final class ProjectedReader implements ForwardingReader {
   /** Computes one column of the result from a batch of the underlying file reader. */
   @FunctionalInterface
   interface OutputColumn {
@@ -74,32 +75,7 @@ final class ProjectedReader implements FileReader {
   }
 
   @Override
-  public long physicalBytes() {
-    return reader.physicalBytes();
-  }
-
-  @Override
-  public long rowGroups() {
-    return reader.rowGroups();
-  }
-
-  @Override
-  public long rowGroupsSkipped() {
-    return reader.rowGroupsSkipped();
-  }
-
-  @Override
-  public long bufferBytes() {
-    return reader.bufferBytes();
-  }
-
-  @Override
-  public boolean isNextBatchBuffered() {
-    return reader.isNextBatchBuffered();
-  }
-
-  @Override
-  public void close() throws IOException {
-    reader.close();
+  public FileReader reader() {
+    return reader;
   }
 }

@@ -86,7 +86,8 @@ final class BlobProperties {
             .flatMap(low -> toBoundValue(type, low)),
         parseNumber(properties, UPPER_BOUND_KEY)
             .filter(high -> areBoundsValid)
-            .flatMap(high -> toBoundValue(type, high)));
+            .flatMap(high -> toBoundValue(type, high)),
+        Optional.empty());
   }
 
   private static Optional<Double> parseNumber(Map<String, String> properties, String name) {

@@ -193,7 +193,8 @@ final class WriteSpecFactory {
             PartitionSpecParser.toJson(spec),
             functions,
             rowOrigin,
-            targetFileBytes()));
+            targetFileBytes()),
+        Map.of());
   }
 
   private WriteDetails.PartitionFunction partitionFunction(Schema schema, PartitionField field) {

@@ -1,5 +1,6 @@
 package io.nyala.storage.metastore.client;
 
+import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.metastore.client.MetastoreAddress.Server;
 import java.net.SocketTimeoutException;
 import java.util.ArrayDeque;
@@ -219,12 +220,7 @@ final class MetastoreServers implements AutoCloseable {
    * still run the call at any later time.
    */
   static boolean isTimeout(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof SocketTimeoutException) {
-        return true;
-      }
-    }
-    return false;
+    return NyalaException.causalChain(failure).anyMatch(SocketTimeoutException.class::isInstance);
   }
 
   @Override

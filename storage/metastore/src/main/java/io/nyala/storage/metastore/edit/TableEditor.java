@@ -248,13 +248,7 @@ public final class TableEditor {
    *
    * @param cascade whether all partitions get the new columns too; otherwise each partition keeps
    *     its own column list
-   */
-  public void setColumns(TableName name, String user, List<Column> columns, boolean cascade) {
-    setColumns(name, user, columns, cascade, false);
-  }
-
-  /**
-   * Sets the columns, and can confirm them in {@link ColumnHistory#PROPERTY} in the same change.
+   * @param records whether the same change confirms the columns in {@link ColumnHistory#PROPERTY}
    */
   public void setColumns(
       TableName name, String user, List<Column> columns, boolean cascade, boolean records) {

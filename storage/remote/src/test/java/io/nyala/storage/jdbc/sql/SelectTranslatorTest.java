@@ -105,14 +105,15 @@ class SelectTranslatorTest {
             List.of(),
             List.of(
                 new AggregateCall(
-                    "count", List.of(), List.of(), false, OptionalInt.empty(), DataType.BIGINT),
+                    "count", List.of(), List.of(), false, OptionalInt.empty(), DataType.BIGINT, ""),
                 new AggregateCall(
                     "sum",
                     List.of(0),
                     List.of(DataType.BIGINT),
                     false,
                     OptionalInt.empty(),
-                    DataType.BIGINT)));
+                    DataType.BIGINT,
+                    "")));
     assertThat(sql("MSSQL", group))
         .contains(
             "COUNT_BIG(*)", "SUM(CAST(t0.[id] AS DECIMAL(38, 0)))", ") % 18446744073709551616");

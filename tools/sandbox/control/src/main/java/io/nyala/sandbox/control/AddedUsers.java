@@ -1,7 +1,7 @@
 package io.nyala.sandbox.control;
 
+import io.nyala.spi.config.PropertyFiles;
 import java.io.IOException;
-import java.io.Reader;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -34,12 +34,7 @@ public record AddedUsers(SandboxLayout layout) {
 
   /** Returns the groups of each added user. */
   public SortedMap<String, List<String>> groupsByUser() throws IOException {
-    Properties stored = new Properties();
-    if (Files.exists(file())) {
-      try (Reader reader = Files.newBufferedReader(file())) {
-        stored.load(reader);
-      }
-    }
+    Properties stored = PropertyFiles.readIfExists(file());
     SortedMap<String, List<String>> users = new TreeMap<>();
     for (String user : stored.stringPropertyNames()) {
       users.put(user, List.of(stored.getProperty(user).split(",", -1)));

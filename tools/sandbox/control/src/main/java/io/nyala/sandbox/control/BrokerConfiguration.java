@@ -70,7 +70,7 @@ final class BrokerConfiguration {
             .formatted(layout.keytab(name), SandboxPrincipals.of(name));
   }
 
-  private static void store(Properties settings, Path file) throws IOException {
+  static void store(Properties settings, Path file) throws IOException {
     try (OutputStream out = Files.newOutputStream(file)) {
       settings.store(out, "Written by the sandbox at each start; changes here are lost");
     }

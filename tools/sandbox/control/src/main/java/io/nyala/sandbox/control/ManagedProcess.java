@@ -1,9 +1,9 @@
 package io.nyala.sandbox.control;
 
+import io.nyala.spi.config.PropertyFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.Reader;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,9 +115,7 @@ public final class ManagedProcess {
         .info()
         .startInstant()
         .ifPresent(start -> properties.setProperty("start", Long.toString(start.toEpochMilli())));
-    try (Writer writer = Files.newBufferedWriter(pidFile)) {
-      properties.store(writer, name);
-    }
+    PropertyFiles.write(pidFile, properties, name);
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.nyala.sandbox.control;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
@@ -38,8 +37,6 @@ public record SampleDatabase(SandboxLayout layout, SandboxPorts ports) {
     settings.put("password.file", passwordFile().toString());
     Path directory =
         Files.createDirectories(layout.configurationDirectory(SandboxOptions.DATABASE));
-    try (OutputStream out = Files.newOutputStream(directory.resolve("database.properties"))) {
-      settings.store(out, "Written by the sandbox at each start; changes here are lost");
-    }
+    BrokerConfiguration.store(settings, directory.resolve("database.properties"));
   }
 }

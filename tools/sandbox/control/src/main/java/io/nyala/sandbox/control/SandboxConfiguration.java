@@ -1,8 +1,8 @@
 package io.nyala.sandbox.control;
 
+import io.nyala.spi.config.PropertyFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.Reader;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,13 +93,8 @@ final class SandboxConfiguration {
    * coordinator and the executors. All other keys go to {@code core-site.xml}.
    */
   private static Properties readSiteProperties(SandboxLayout layout) throws IOException {
-    Properties settings = new Properties();
     Path file = layout.root().resolve("site.properties");
-    if (Files.exists(file)) {
-      try (Reader reader = Files.newBufferedReader(file)) {
-        settings.load(reader);
-      }
-    }
+    Properties settings = PropertyFiles.readIfExists(file);
     return settings;
   }
 

@@ -1,11 +1,9 @@
 package io.nyala.sandbox.control;
 
+import io.nyala.spi.config.PropertyFiles;
 import java.io.IOException;
-import java.io.Reader;
-import java.io.Writer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -81,12 +79,7 @@ public final class SandboxPorts {
    * sandbox.
    */
   public static SandboxPorts read(Path file) throws IOException {
-    Properties ports = new Properties();
-    if (Files.exists(file)) {
-      try (Reader reader = Files.newBufferedReader(file)) {
-        ports.load(reader);
-      }
-    }
+    Properties ports = PropertyFiles.readIfExists(file);
     return new SandboxPorts(ports);
   }
 
@@ -105,9 +98,7 @@ public final class SandboxPorts {
       }
       chosen.setProperty(name, Integer.toString(port));
     }
-    try (Writer writer = Files.newBufferedWriter(file)) {
-      chosen.store(writer, "Ports of this sandbox on the loopback address");
-    }
+    PropertyFiles.write(file, chosen, "Ports of this sandbox on the loopback address");
     return new SandboxPorts(chosen);
   }
 
@@ -169,8 +160,6 @@ public final class SandboxPorts {
     for (String name : NAMES) {
       ports.setProperty(HOST_KEY_PREFIX + name, hostOfPort.apply(name));
     }
-    try (Writer writer = Files.newBufferedWriter(file)) {
-      ports.store(writer, "Ports of this sandbox, and their hosts");
-    }
+    PropertyFiles.write(file, ports, "Ports of this sandbox, and their hosts");
   }
 }

@@ -1,9 +1,8 @@
 package io.nyala.sandbox.hdfs;
 
 import io.nyala.sandbox.hdfs.SandboxProperties.KdcPrincipal;
+import io.nyala.spi.config.PropertyFiles;
 import java.io.IOException;
-import java.io.Reader;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -68,12 +67,7 @@ final class KeyDistributionCenter implements Daemon {
   void registerPrincipals(SandboxProperties sandbox) throws KrbException, IOException {
     Path secretsFile = sandbox.dataDirectory("kdc").resolve("secrets.properties");
     List<KdcPrincipal> principals = sandbox.principals();
-    Properties secrets = new Properties();
-    if (Files.exists(secretsFile)) {
-      try (Reader reader = Files.newBufferedReader(secretsFile)) {
-        secrets.load(reader);
-      }
-    }
+    Properties secrets = PropertyFiles.readIfExists(secretsFile);
     SecureRandom random = new SecureRandom();
     boolean changed = false;
     for (KdcPrincipal principal : principals) {
@@ -87,9 +81,7 @@ final class KeyDistributionCenter implements Daemon {
     }
     if (changed) {
       createPrivateFile(secretsFile);
-      try (Writer writer = Files.newBufferedWriter(secretsFile)) {
-        secrets.store(writer, "Passwords of the sandbox's Kerberos principals");
-      }
+      PropertyFiles.write(secretsFile, secrets, "Passwords of the sandbox's Kerberos principals");
     }
     LocalKadmin kadmin = server.getKadmin();
     for (KdcPrincipal principal : principals) {

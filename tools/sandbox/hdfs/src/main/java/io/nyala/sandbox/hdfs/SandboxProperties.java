@@ -1,5 +1,6 @@
 package io.nyala.sandbox.hdfs;
 
+import io.nyala.spi.config.PropertyFiles;
 import java.io.IOException;
 import java.io.Reader;
 import java.net.InetSocketAddress;
@@ -97,13 +98,8 @@ final class SandboxProperties {
    * add-user} writes. Reads the file at each call.
    */
   Map<String, String> addedUsers() throws IOException {
-    Properties groups = new Properties();
     Path file = path("data.dir").resolve("users.properties");
-    if (Files.exists(file)) {
-      try (Reader reader = Files.newBufferedReader(file)) {
-        groups.load(reader);
-      }
-    }
+    Properties groups = PropertyFiles.readIfExists(file);
     Map<String, String> users = new TreeMap<>();
     groups
         .stringPropertyNames()

@@ -1,9 +1,7 @@
 package io.nyala.sandbox.metastore;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.nyala.spi.process.BundledFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -46,13 +44,8 @@ final class DerbySchema {
   }
 
   private static String[] readScriptStatements() throws IOException {
-    try (InputStream in = DerbySchema.class.getResourceAsStream(SCRIPT)) {
-      if (in == null) {
-        throw new IOException(
-            "The script " + SCRIPT + " is missing from the class path. Build Nyala again");
-      }
-      String script = new String(in.readAllBytes(), UTF_8).replaceAll("(?m)^\\s*--.*$", "").strip();
-      return script.replaceFirst(";$", "").split(";\\s*\\n");
-    }
+    String script =
+        BundledFiles.readText(DerbySchema.class, SCRIPT).replaceAll("(?m)^\\s*--.*$", "").strip();
+    return script.replaceFirst(";$", "").split(";\\s*\\n");
   }
 }

@@ -1,13 +1,11 @@
 package io.nyala.sandbox.control.data;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.nyala.sandbox.control.SampleDatabase;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.StartupProgress;
+import io.nyala.spi.process.BundledFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -156,14 +154,8 @@ public final class SampleData {
   }
 
   static String readPolicyJson(String name) throws IOException {
-    try (InputStream in = SampleData.class.getResourceAsStream("policies/" + name + ".json")) {
-      if (in == null) {
-        throw new IOException(
-            "The sample policy " + name + " is missing from the jar file. Rebuild Nyala");
-      }
-      return new String(in.readAllBytes(), UTF_8)
-          .replace("${service}", SandboxPolicies.RANGER_SERVICE);
-    }
+    return BundledFiles.readText(SampleData.class, "policies/" + name + ".json")
+        .replace("${service}", SandboxPolicies.RANGER_SERVICE);
   }
 
   /**

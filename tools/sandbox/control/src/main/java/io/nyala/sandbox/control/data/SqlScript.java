@@ -1,9 +1,7 @@
 package io.nyala.sandbox.control.data;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.nyala.spi.process.BundledFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,13 +18,7 @@ record SqlScript(String title, List<String> statements) {
   }
 
   static SqlScript read(String resource) throws IOException {
-    try (InputStream in = SqlScript.class.getResourceAsStream(resource)) {
-      if (in == null) {
-        throw new IOException(
-            "Script " + resource + " is missing from the jar file. Build Nyala again");
-      }
-      return parse(new String(in.readAllBytes(), UTF_8));
-    }
+    return parse(BundledFiles.readText(SqlScript.class, resource));
   }
 
   static SqlScript parse(String text) {
