@@ -102,6 +102,7 @@ public final class PostgresMetastore implements AutoCloseable {
     for (String setting :
         List.of(
             "metastore.thrift.bind.host=127.0.0.1",
+"metastore.hmshandler.retry.interval=1ms",
             "metastore.thrift.port=" + port,
             "metastore.thrift.uris=" + uri(),
             "metastore.warehouse.dir=" + directory.resolve("warehouse").toUri(),
@@ -153,7 +154,8 @@ public final class PostgresMetastore implements AutoCloseable {
     execute(ADD_PARTITIONS.formatted(table, total, regions));
   }
 
-  private void execute(String sql) throws SQLException {
+  /** Runs SQL in the metastore's database. */
+  public void execute(String sql) throws SQLException {
     try (Connection connection = DriverManager.getConnection(postgres.url(), USER, "");
         Statement statement = connection.createStatement()) {
       statement.execute(sql);

@@ -520,7 +520,7 @@ final class KeptConstraintsTest {
   }
 
   @Test
-  void aForeignKeyToItsOwnTableOutlivesItsNamesakes() {
+  void aForeignKeyToItsOwnTableOutlivesItsNamesakes() throws Exception {
     admin.run(
         "create database tree",
         "create table tree.model (id int, boss int)",
@@ -580,8 +580,26 @@ final class KeptConstraintsTest {
             () -> catalog.router().callAtMostOnce(dropped, "drop", createAsHiveAndDrop));
     assertThat(constraints.constraintsOf(staff)).hasSize(2).contains(key);
 
-    admin.run(
-        "alter table tree.b change a c int constraint boss_key not null", "drop table tree.b");
+    metastore.execute(
+        """
+        CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE ''refused''; END'
+        """);
+    for (String call : List.of("INSERT", "DELETE")) {
+      metastore.execute(
+          """
+          CREATE TRIGGER refusal BEFORE %s ON "TBLS" FOR EACH ROW
+            WHEN (%s."TBL_TYPE" = 'VIRTUAL_VIEW') EXECUTE FUNCTION refuse()
+          """.formatted(call, call.equals("INSERT") ? "NEW" : "OLD"));
+      assertThat(admin.error("drop table tree.b")).contains("constraints of other tables").doesNotContain("staff");
+      assertThat(admin.error("alter table tree.b change a c int constraint boss_key not null")).contains("constraints");
+      assertThat(admin.rows("select a from tree.b")).isEqualTo("[]");
+      assertThat(constraints.constraintsOf(staff)).contains(key);
+      metastore.execute("DROP TRIGGER refusal ON \"TBLS\"");
+      awaitUnlock();
+      catalog.constraints().recover();
+    }
+
+    admin.run( "alter table tree.b change a c int constraint boss_key not null", "drop table tree.b");
     assertThat(constraints.constraintsOf(staff)).hasSize(2).contains(key);
     List<String> tables =
         catalog.router().client().callIdempotent("list", c -> c.get_all_tables("tree"));

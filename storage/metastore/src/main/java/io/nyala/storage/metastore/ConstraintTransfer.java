@@ -454,7 +454,8 @@ public final class ConstraintTransfer {
           if (mayRefuse) {
             requireLog();
           }
-          var unused = keeper.findNamesakes(leavingRemains, before::contains);
+List<DeclaredConstraint> namesakes = keeper.findNamesakes(leavingRemains, before::contains);
+if (mayRefuse) { keeper.requireCarriers(leavingRemains, namesakes); }
           work.accept(keeper.begin(name, ConstraintNote.columnsOf(table), before, after));
         });
   }

@@ -1,5 +1,6 @@
 package io.nyala.storage.metastore;
 
+import org.apache.hadoop.hive.metastore.api.SQLForeignKey;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nyala.spi.catalog.TableKind;
@@ -31,6 +32,15 @@ record SelfReferences(MetastoreClient client, ConstraintNote note) {
 
   /** Adds the key. The caller checks that the table has the referenced key. */
   void add(DeclaredConstraint key) {
+    carry(key, ConstraintStore.toForeignKeys(key.table(), key.constraint()));
+  }
+
+  /** Checks that the metastore accepts the carrier of a key. */
+  void requireAddable(DeclaredConstraint key) {
+    carry(key, List.of());
+  }
+
+  private void carry(DeclaredConstraint key, List<SQLForeignKey> parts) {
     List<String> columns = key.constraint().referencedColumns();
     StorageDescriptor storage = new StorageDescriptor();
     storage.setSerdeInfo(new SerDeInfo());
@@ -58,8 +68,7 @@ record SelfReferences(MetastoreClient client, ConstraintNote note) {
                 c.create_table_with_constraints(
                     carrier,
                     List.of(),
-                    ConstraintStore.toForeignKeys(key.table(), key.constraint()),
-                    unique,
+                    parts, unique,
                     List.of(),
                     List.of(),
                     List.of())));
