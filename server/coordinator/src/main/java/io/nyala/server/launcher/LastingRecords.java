@@ -19,8 +19,8 @@ record LastingRecords(
     return new LastingRecords(
         open(new ZooKeeperRecords(zooKeeper, "tenants"), storage, "declarations", "earlier-grants"),
         open(new ZooKeeperRecords(zooKeeper, "pools"), storage, "definition"),
-        open(new ZooKeeperRecords(zooKeeper, "names"), storage, "tables").copyInBackground(),
-        open(new ZooKeeperRecords(zooKeeper, "policies"), storage, "writes"));
+        open(new ZooKeeperRecords(zooKeeper, "names"), storage, "tables").toleratingOutages(),
+        open(new ZooKeeperRecords(zooKeeper, "policies"), storage, "writes").toleratingOutages());
   }
 
   private static CopiedRecords open(

@@ -1,5 +1,8 @@
 package io.nyala.server.store;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Callable;
+import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -32,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * records whose absence would lift a restriction. A marker beside them tells that the store is
  * complete. Without the marker, all requests fail until the copies are back. Thread-safe.
  *
- * <p>Only this object's threads call HDFS, so an outage of HDFS delays a write for a few seconds at
- * most. The copy then follows later.
+ * <p>A write stores its copy first, so a refusal by HDFS changes nothing. Only this object's threads
+ * call HDFS, so no caller waits for the end of an outage.
  */
 public final class CopiedRecords implements VersionedRecords, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CopiedRecords.class);
@@ -43,19 +46,25 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
   private static final String WITNESS = "begun";
 
   private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long COPY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final long RETRY_SECONDS = 10;
 
   private final VersionedRecords store;
   private final RecordFiles files;
   private final List<String> topNames;
   private final ScheduledExecutorService threads =
-      Executors.newScheduledThreadPool(2, DaemonThreads.namedFactory("nyala-record-copies"));
+      Executors.newScheduledThreadPool(4, DaemonThreads.namedFactory("nyala-record-copies"));
 
   /** The records whose copy may be outdated. */
   private final Set<String> pending = ConcurrentHashMap.newKeySet();
 
+  /** The content of successful writes that has no copy yet. */
+  private final Map<String, byte[]> uncopied = new ConcurrentHashMap<>();
+
+  private volatile byte[] knownMarker = new byte[0];
+  private volatile boolean isBehind;
   private volatile boolean hasComparedAll;
-  private volatile boolean awaitsCopies = true;
+  private volatile boolean requiresCopies = true;
   private volatile long restorationStartNanos;
   private Future<?> restoration = CompletableFuture.completedFuture(null); // guarded by this
 
@@ -74,9 +83,12 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
     return this;
   }
 
-  /** Leaves the copies to {@link #catchUp}, for records that are written by the thousand. */
-  public CopiedRecords copyInBackground() {
-    awaitsCopies = false;
+  /**
+   * Lets writes go on while HDFS refuses their copies, and keeps these in memory meanwhile. This
+   * serves records whose refusal would leave data unprotected.
+   */
+  public CopiedRecords toleratingOutages() {
+    requiresCopies = false;
     return this;
   }
 
@@ -92,17 +104,17 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
 
   @Override
   public boolean create(String name, byte[] content) {
-    return write(name, () -> store.create(name, content));
+    return write(name, content, () -> store.create(name, content));
   }
 
   @Override
   public boolean replace(String name, int version, byte[] content) {
-    return write(name, () -> store.replace(name, version, content));
+    return write(name, content, () -> store.replace(name, version, content));
   }
 
   @Override
   public boolean delete(String name, int version) {
-    return write(name, () -> store.delete(name, version));
+    return write(name, new byte[0], () -> store.delete(name, version));
   }
 
   @Override
@@ -124,12 +136,23 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
       marker = contentOf(store.read(MARKER));
     }
     if (marker.length > 0) {
+      if (!Arrays.equals(marker, knownMarker)) {
+        uncopied.forEach(this::putBack);
+        knownMarker = marker;
+      }
       T answer = request.get();
       if (Arrays.equals(marker, contentOf(store.read(MARKER)))) {
         return answer;
       }
     }
     throw new StoreUnavailableException("ZooKeeper has just lost its data; try again", null);
+  }
+
+  private void putBack(String name, byte[] content) {
+    boolean unused =
+        content.length == 0
+            ? store.delete(name, ANY_VERSION)
+            : store.read(name).map(old -> store.replace(name, old.version(), content)).orElseGet(() -> store.create(name, content));
   }
 
   private static byte[] contentOf(Optional<StoredRecord> stored) {
@@ -165,50 +188,71 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
       Uninterruptibles.getUninterruptibly(task.get(), nanos.getAsLong(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
       throw new StoreUnavailableException(
-          "ZooKeeper and its copy in "
-              + files.directory()
-              + " do not agree yet: "
+"Cannot use the copy of ZooKeeper's records in " + files.directory() + ": "
               + (e.getCause() == null ? "copying takes longer" : e.getCause().getMessage()),
           e);
     }
   }
 
-  private boolean write(String name, BooleanSupplier change) {
+  private boolean write(String name, byte[] content, BooleanSupplier change) {
     boolean isWritten;
     try {
-      isWritten = inCompleteStore(change::getAsBoolean);
+      isWritten = inCompleteStore(() -> {
+        if (requiresCopies) {
+          copyAhead(name, content);
+        }
+        return change.getAsBoolean();
+      });
+      if (isWritten && !requiresCopies) {
+        uncopied.put(name, content);
+      }
     } finally {
       pending.add(name); // A write that has failed may have taken effect.
     }
-    if (!awaitsCopies) {
-      return isWritten;
-    }
     try {
-      await(
-          () ->
-              threads.submit(
-                  () -> {
-                    copy(name);
-                    return name;
-                  }),
-          () -> WAIT_NANOS);
+      if (!isBehind) {
+        await(() -> threads.submit(() -> copy(name)), () -> requiresCopies ? COPY_WAIT_NANOS : WAIT_NANOS);
+      }
     } catch (StoreUnavailableException e) {
+      if (requiresCopies) {
+        throw e;
+      }
+      isBehind = true;
       LOG.warn("{}", e.getMessage());
     }
     return isWritten;
   }
 
+  private void copyAhead(String name, byte[] content) {
+    AtomicBoolean isDecided = new AtomicBoolean();
+    Callable<Boolean> task = () -> {
+      if (!isDecided.get()) {
+        files.put(name, content);
+      }
+      // If the caller has given up meanwhile, the copy shows a write that did not happen.
+      return isDecided.getAndSet(true) && copy(name);
+    };
+    try {
+      await(() -> threads.submit(task), () -> COPY_WAIT_NANOS);
+    } finally {
+      isDecided.set(true);
+    }
+  }
+
   /** Reads the record again afterwards, because the file may have replaced a newer copy. */
-  private void copy(String name) throws IOException {
+  private boolean copy(String name) throws IOException {
     pending.remove(name);
     try {
-      byte[] content = contentOf(read(name));
+      byte[] remembered = uncopied.get(name);
+      byte[] content = contentOf(inCompleteStore(() -> store.read(name)));
       byte[] copied;
       do {
         files.put(name, content);
         copied = content;
-        content = contentOf(read(name));
+        content = contentOf(inCompleteStore(() -> store.read(name)));
       } while (!Arrays.equals(content, copied));
+      uncopied.remove(name, remembered);
+      return true;
     } catch (IOException | RuntimeException e) {
       pending.add(name);
       throw e;
@@ -233,6 +277,7 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
         hasComparedAll = true;
       }
       copyPending();
+      isBehind = false;
     } catch (IOException | RuntimeException e) { // an uncaught failure would end the periodic runs
       LOG.warn("Cannot update the copies in {} yet: {}", files.directory(), e.getMessage());
     }

@@ -61,17 +61,15 @@ public record RecordFiles(FileSystem fileSystem, Path directory) {
       fileSystem.mkdirs(directory.getParent());
       fileSystem.mkdirs(directory, new FsPermission("700"));
     }
+    if (!(fileSystem instanceof DistributedFileSystem hdfs)) {
+      // A crash can leave a damaged copy, which is noticed. A missing one would not be.
+      HdfsOutput.writeSmallFile(fileSystem, file, content, HdfsOutput.Option.SYNC, HdfsOutput.Option.OVERWRITE);
+      return;
+    }
     Path temporary = new Path(directory, "_" + UUID.randomUUID());
     try {
       HdfsOutput.writeSmallFile(fileSystem, temporary, content, HdfsOutput.Option.SYNC);
-      if (fileSystem instanceof DistributedFileSystem hdfs) {
-        hdfs.rename(temporary, file, Options.Rename.OVERWRITE);
-      } else {
-        fileSystem.delete(file, false);
-        if (!fileSystem.rename(temporary, file)) {
-          throw new IOException("Cannot rename " + temporary);
-        }
-      }
+      hdfs.rename(temporary, file, Options.Rename.OVERWRITE);
     } catch (IOException e) {
       fileSystem.delete(temporary, false);
       throw e;

@@ -77,8 +77,41 @@ final class CopiedRecordsTest {
   }
 
   @Test
-  void aRefusedCopyFollowsLater() throws IOException {
+  void aRefusedCopyRefusesTheWrite() throws IOException {
     try (CopiedRecords records = open()) {
+      records.catchUp();
+      Files.createFile(directory.resolve("copies"));
+      assertThatThrownBy(() -> records.create(NAME, bytes("lost"))).hasMessageContaining("Cannot use the copy");
+      assertThat(records.read(NAME)).isEmpty();
+    }
+  }
+
+  @Test
+  void aWriteThatComesSecondLeavesNoCopy() throws IOException {
+    try (CopiedRecords records = open()) {
+      records.create(NAME, bytes("first"));
+      assertThat(records.create(NAME, bytes("second"))).isFalse();
+      assertThat(records.delete(NAME, 7)).isFalse();
+      loseData();
+      assertThat(records.read(NAME).orElseThrow().content()).isEqualTo(bytes("first"));
+    }
+  }
+
+  @Test
+  void aRecordWithoutACopyComesBackFromMemory() throws IOException {
+    try (CopiedRecords records = open().toleratingOutages(); CopiedRecords other = open()) {
+      records.catchUp();
+      Files.createFile(directory.resolve("copies"));
+      records.create(NAME, bytes("remembered"));
+      loseData();
+      other.list("tables");
+      records.catchUp();
+      assertThat(other.read(NAME).orElseThrow().content()).isEqualTo(bytes("remembered"));
+    }
+  }
+
+  @Test
+  void aRefusedCopyFollowsLater() throws IOException { try (CopiedRecords records = open().toleratingOutages()) {
       records.catchUp();
       Path obstacle = Files.createFile(directory.resolve("copies"));
       assertThat(records.create(NAME, bytes("late"))).isTrue();
@@ -104,11 +137,10 @@ final class CopiedRecordsTest {
   }
 
   @Test
-  void copiesArePrivateAndCanFollowInTheBackground() throws IOException {
-    try (CopiedRecords records = open().copyInBackground()) {
+  void copiesArePrivateAndWrittenAtOnce() throws IOException {
+    try (CopiedRecords records = open().toleratingOutages()) {
       records.create(NAME, bytes("content"));
-      assertThat(directory.resolve("copies")).doesNotExist();
-      records.catchUp();
+      
       assertThat(Files.getPosixFilePermissions(directory.resolve("copies")))
           .isEqualTo(PosixFilePermissions.fromString("rwx------"));
     }
