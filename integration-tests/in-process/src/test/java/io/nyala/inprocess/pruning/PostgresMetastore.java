@@ -102,7 +102,7 @@ public final class PostgresMetastore implements AutoCloseable {
     for (String setting :
         List.of(
             "metastore.thrift.bind.host=127.0.0.1",
-"metastore.hmshandler.retry.interval=1ms",
+            "metastore.hmshandler.retry.interval=1ms",
             "metastore.thrift.port=" + port,
             "metastore.thrift.uris=" + uri(),
             "metastore.warehouse.dir=" + directory.resolve("warehouse").toUri(),

@@ -525,7 +525,8 @@ final class KeptConstraintsTest {
         "create database tree",
         "create table tree.model (id int, boss int)",
         "create table tree.a (a int constraint boss_key not null)",
-        "create table tree.b (a int constraint boss_key not null, b int)");
+        "create table tree.b (a int constraint boss_key not null, b int)",
+        "create table tree.p (a int constraint boss_key not null) partitioned by (p int) stored as orc");
     MetastoreCatalog catalog = server.storage().catalog().metastore();
     TableName dropped = new TableName("tree", "a");
     var createAsHiveAndDrop =
@@ -589,9 +590,15 @@ final class KeptConstraintsTest {
           """
           CREATE TRIGGER refusal BEFORE %s ON "TBLS" FOR EACH ROW
             WHEN (%s."TBL_TYPE" = 'VIRTUAL_VIEW') EXECUTE FUNCTION refuse()
-          """.formatted(call, call.equals("INSERT") ? "NEW" : "OLD"));
-      assertThat(admin.error("drop table tree.b")).contains("constraints of other tables").doesNotContain("staff");
-      assertThat(admin.error("alter table tree.b change a c int constraint boss_key not null")).contains("constraints");
+          """
+              .formatted(call, call.equals("INSERT") ? "NEW" : "OLD"));
+      assertThat(admin.error("drop table tree.b"))
+          .contains("constraints of other tables")
+          .doesNotContain("staff");
+      assertThat(admin.error("alter table tree.p change a c int")).contains("constraints");
+      assertThat(admin.error("alter table tree.p convert to iceberg")).contains("constraints");
+      // This change drops nothing by name.
+      admin.run("alter table tree.b change a a int constraint boss_key not null");
       assertThat(admin.rows("select a from tree.b")).isEqualTo("[]");
       assertThat(constraints.constraintsOf(staff)).contains(key);
       metastore.execute("DROP TRIGGER refusal ON \"TBLS\"");
@@ -599,10 +606,11 @@ final class KeptConstraintsTest {
       catalog.constraints().recover();
     }
 
-    admin.run( "alter table tree.b change a c int constraint boss_key not null", "drop table tree.b");
+    admin.run(
+        "alter table tree.b change a c int constraint boss_key not null", "drop table tree.b");
     assertThat(constraints.constraintsOf(staff)).hasSize(2).contains(key);
     List<String> tables =
         catalog.router().client().callIdempotent("list", c -> c.get_all_tables("tree"));
-    assertThat(tables).containsExactlyInAnyOrder("model", "staff");
+    assertThat(tables).containsExactlyInAnyOrder("model", "staff", "p");
   }
 }

@@ -321,14 +321,19 @@ public final class ConstraintKeeper {
 
   /** Refuses a drop whose namesakes {@link SelfReferences} could not restore. */
   void requireCarriers(List<DeclaredConstraint> dropped, List<DeclaredConstraint> namesakes) {
-    List<DeclaredConstraint> keys = namesakes.stream().filter(DeclaredConstraint::refersToOwnTable).toList();
+    List<DeclaredConstraint> keys =
+        namesakes.stream().filter(DeclaredConstraint::refersToOwnTable).toList();
     // The note lets recovery drop a carrier that stays.
     Optional<ConstraintNote> note = noteOf(dropped, keys);
     try {
-      keys.forEach(key -> ChangeGate.ALLOW_ALL.runAsCurrentGate(() -> {
-        new SelfReferences(catalog.router().client(), note.orElseThrow()).requireAddable(key);
-        return true;
-      }));
+      keys.forEach(
+          key ->
+              ChangeGate.ALLOW_ALL.runAsCurrentGate(
+                  () -> {
+                    new SelfReferences(catalog.router().client(), note.orElseThrow())
+                        .requireAddable(key);
+                    return true;
+                  }));
     } catch (NyalaException e) {
       throw withoutTableNames(e);
     } finally {
@@ -346,8 +351,8 @@ public final class ConstraintKeeper {
     }
     List<DeclaredConstraint> namesakes = findNamesakes(dropped, isOwn);
     if (mayRefuse) {
- requireCarriers(dropped, namesakes);
-}
+      requireCarriers(dropped, namesakes);
+    }
     Optional<ConstraintNote> note = noteOf(dropped, namesakes);
     Optional<ConstraintNote> watch =
         watch(Stream.concat(dropped.stream(), namesakes.stream()).toList(), mayRefuse);

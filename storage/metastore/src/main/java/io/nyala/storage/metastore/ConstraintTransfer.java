@@ -415,9 +415,16 @@ public final class ConstraintTransfer {
     }
   }
 
-  /** Throws the refusal for lack of the notification log, which {@link #complete} leaves out. */
-  public void requireLog() {
-    keeper.requireLog(leavingRemains());
+  /** Throws the refusals that protect namesakes, which {@link #complete} leaves out. */
+  public void requireRestorable() {
+    List<DeclaredConstraint> dropped = leavingRemains();
+    keeper.requireLog(dropped);
+    if (!dropped.isEmpty()) {
+      keeper.runExclusively(
+          Set.of(name),
+          dropped,
+          () -> keeper.requireCarriers(dropped, keeper.findNamesakes(dropped, before::contains)));
+    }
   }
 
   /** The metastore deletes the other constraints by itself, and not by name. */
@@ -452,10 +459,13 @@ public final class ConstraintTransfer {
           }
           // A refusal or failure of the search must come before the change.
           if (mayRefuse) {
-            requireLog();
+            keeper.requireLog(leavingRemains);
           }
-List<DeclaredConstraint> namesakes = keeper.findNamesakes(leavingRemains, before::contains);
-if (mayRefuse) { keeper.requireCarriers(leavingRemains, namesakes); }
+          List<DeclaredConstraint> namesakes =
+              keeper.findNamesakes(leavingRemains, before::contains);
+          if (mayRefuse) {
+            keeper.requireCarriers(leavingRemains, namesakes);
+          }
           work.accept(keeper.begin(name, ConstraintNote.columnsOf(table), before, after));
         });
   }

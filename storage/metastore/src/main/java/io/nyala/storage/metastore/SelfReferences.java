@@ -1,6 +1,5 @@
 package io.nyala.storage.metastore;
 
-import org.apache.hadoop.hive.metastore.api.SQLForeignKey;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nyala.spi.catalog.TableKind;
@@ -12,6 +11,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
 import org.apache.hadoop.hive.metastore.api.NoSuchObjectException;
+import org.apache.hadoop.hive.metastore.api.SQLForeignKey;
 import org.apache.hadoop.hive.metastore.api.SQLUniqueConstraint;
 import org.apache.hadoop.hive.metastore.api.SerDeInfo;
 import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
@@ -66,12 +66,7 @@ record SelfReferences(MetastoreClient client, ConstraintNote note) {
         MetastoreCall.of(
             c ->
                 c.create_table_with_constraints(
-                    carrier,
-                    List.of(),
-                    parts, unique,
-                    List.of(),
-                    List.of(),
-                    List.of())));
+                    carrier, List.of(), parts, unique, List.of(), List.of(), List.of())));
     dropCarrier(key);
   }
 
