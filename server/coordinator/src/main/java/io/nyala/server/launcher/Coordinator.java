@@ -360,7 +360,8 @@ public final class Coordinator implements AutoCloseable {
                 lasting.pools(),
                 name,
                 new PoolAudit(policies.audit(), clock),
-                tenants));
+                tenants,
+                startupTimeout));
     QueryDriver statements =
         new QueryDriver(
             planner,

@@ -81,7 +81,9 @@ final class PoolServices implements AutoCloseable {
       VersionedRecords records,
       String name,
       PoolAudit audit,
-      Tenants tenants) {
+      Tenants tenants,
+      Duration startupTimeout)
+      throws InterruptedException {
     this.pools = new ActivePools(Pools.from(configuration));
     pools.follow(tenants);
     this.audit = audit;
@@ -90,7 +92,7 @@ final class PoolServices implements AutoCloseable {
         Optional.of(configuration.get(PoolFile.PATH))
             .filter(path -> !path.isBlank())
             .map(path -> new PoolFile(Path.of(path), name, store));
-    loadAtStartup();
+    StartupWaits.awaitRecords("pools", this::loadAtStartup, startupTimeout);
     this.sharedQueue =
         ZooKeeperSharedQueue.open(
             execution.zooKeeper(), "pool-queue", ZOOKEEPER_OUTAGE_GRACE_PERIOD);
@@ -107,6 +109,9 @@ final class PoolServices implements AutoCloseable {
       store.refresh();
       poolFile.ifPresent(PoolFile::applyIfChanged);
     } catch (StoreUnavailableException e) {
+      if (store.current().revision() == 0) {
+        throw e; // Queries would run without limits.
+      }
       logRefreshFailure(e);
     }
     if (poolFileError().isPresent() && store.current().revision() == 0) {

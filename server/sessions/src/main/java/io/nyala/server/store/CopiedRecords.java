@@ -1,8 +1,5 @@
 package io.nyala.server.store;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.Callable;
-import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -12,6 +9,7 @@ import io.nyala.spi.process.DaemonThreads;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -35,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * records whose absence would lift a restriction. A marker beside them tells that the store is
  * complete. Without the marker, all requests fail until the copies are back. Thread-safe.
  *
- * <p>A write stores its copy first, so a refusal by HDFS changes nothing. Only this object's threads
- * call HDFS, so no caller waits for the end of an outage.
+ * <p>A write succeeds only with its copy. It tries HDFS first, so a lasting refusal changes
+ * nothing. Only this object's threads call HDFS, so no caller waits for the end of an outage.
  */
 public final class CopiedRecords implements VersionedRecords, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CopiedRecords.class);
@@ -137,8 +135,7 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
     }
     if (marker.length > 0) {
       if (!Arrays.equals(marker, knownMarker)) {
-        uncopied.forEach(this::putBack);
-        knownMarker = marker;
+        putBackUncopied(marker);
       }
       T answer = request.get();
       if (Arrays.equals(marker, contentOf(store.read(MARKER)))) {
@@ -148,11 +145,21 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
     throw new StoreUnavailableException("ZooKeeper has just lost its data; try again", null);
   }
 
+  private synchronized void putBackUncopied(byte[] marker) {
+    if (!Arrays.equals(marker, knownMarker)) {
+      uncopied.forEach(this::putBack);
+      knownMarker = marker;
+    }
+  }
+
   private void putBack(String name, byte[] content) {
     boolean unused =
         content.length == 0
             ? store.delete(name, ANY_VERSION)
-            : store.read(name).map(old -> store.replace(name, old.version(), content)).orElseGet(() -> store.create(name, content));
+            : store
+                .read(name)
+                .map(old -> store.replace(name, old.version(), content))
+                .orElseGet(() -> store.create(name, content));
   }
 
   private static byte[] contentOf(Optional<StoredRecord> stored) {
@@ -178,6 +185,9 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
                 "ZooKeeper had lost the record {}; restored it from {}", name, files.directory());
           }
         });
+    if (store.read(MARKER).isEmpty()) {
+      putBackUncopied(id);
+    }
     return witness.length > 0
         && Arrays.equals(witness, contentOf(store.read(WITNESS)))
         && store.create(MARKER, id);
@@ -188,7 +198,9 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
       Uninterruptibles.getUninterruptibly(task.get(), nanos.getAsLong(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
       throw new StoreUnavailableException(
-"Cannot use the copy of ZooKeeper's records in " + files.directory() + ": "
+          "Cannot use the copy of ZooKeeper's records in "
+              + files.directory()
+              + ": "
               + (e.getCause() == null ? "copying takes longer" : e.getCause().getMessage()),
           e);
     }
@@ -197,12 +209,14 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
   private boolean write(String name, byte[] content, BooleanSupplier change) {
     boolean isWritten;
     try {
-      isWritten = inCompleteStore(() -> {
-        if (requiresCopies) {
-          copyAhead(name, content);
-        }
-        return change.getAsBoolean();
-      });
+      isWritten =
+          inCompleteStore(
+              () -> {
+                if (requiresCopies) {
+                  await(() -> threads.submit(() -> files.probe(content)), () -> COPY_WAIT_NANOS);
+                }
+                return change.getAsBoolean();
+              });
       if (isWritten && !requiresCopies) {
         uncopied.put(name, content);
       }
@@ -211,7 +225,9 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
     }
     try {
       if (!isBehind) {
-        await(() -> threads.submit(() -> copy(name)), () -> requiresCopies ? COPY_WAIT_NANOS : WAIT_NANOS);
+        await(
+            () -> threads.submit(() -> copy(name)),
+            () -> requiresCopies ? COPY_WAIT_NANOS : WAIT_NANOS);
       }
     } catch (StoreUnavailableException e) {
       if (requiresCopies) {
@@ -223,28 +239,16 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
     return isWritten;
   }
 
-  private void copyAhead(String name, byte[] content) {
-    AtomicBoolean isDecided = new AtomicBoolean();
-    Callable<Boolean> task = () -> {
-      if (!isDecided.get()) {
-        files.put(name, content);
-      }
-      // If the caller has given up meanwhile, the copy shows a write that did not happen.
-      return isDecided.getAndSet(true) && copy(name);
-    };
-    try {
-      await(() -> threads.submit(task), () -> COPY_WAIT_NANOS);
-    } finally {
-      isDecided.set(true);
-    }
-  }
-
   /** Reads the record again afterwards, because the file may have replaced a newer copy. */
   private boolean copy(String name) throws IOException {
     pending.remove(name);
     try {
       byte[] remembered = uncopied.get(name);
       byte[] content = contentOf(inCompleteStore(() -> store.read(name)));
+      // Another coordinator may have changed the record since.
+      if (remembered != null && uncopied.replace(name, remembered, content)) {
+        remembered = content;
+      }
       byte[] copied;
       do {
         files.put(name, content);

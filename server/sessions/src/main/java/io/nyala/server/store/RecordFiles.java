@@ -56,17 +56,34 @@ public record RecordFiles(FileSystem fileSystem, Path directory) {
     }
   }
 
-  private void replace(Path file, byte[] content) throws IOException {
+  private Path newTemporaryFile() throws IOException {
     if (!fileSystem.exists(directory)) {
       fileSystem.mkdirs(directory.getParent());
       fileSystem.mkdirs(directory, new FsPermission("700"));
     }
+    return new Path(directory, "_" + UUID.randomUUID());
+  }
+
+  /** Throws if the file system refuses a file of this size. Changes no copy. */
+  boolean probe(byte[] content) throws IOException {
+    Path temporary = newTemporaryFile();
+    try {
+      HdfsOutput.writeSmallFile(fileSystem, temporary, content);
+      return true;
+    } finally {
+      fileSystem.delete(temporary, false);
+    }
+  }
+
+  private void replace(Path file, byte[] content) throws IOException {
     if (!(fileSystem instanceof DistributedFileSystem hdfs)) {
+      probe(content);
       // A crash can leave a damaged copy, which is noticed. A missing one would not be.
-      HdfsOutput.writeSmallFile(fileSystem, file, content, HdfsOutput.Option.SYNC, HdfsOutput.Option.OVERWRITE);
+      HdfsOutput.writeSmallFile(
+          fileSystem, file, content, HdfsOutput.Option.SYNC, HdfsOutput.Option.OVERWRITE);
       return;
     }
-    Path temporary = new Path(directory, "_" + UUID.randomUUID());
+    Path temporary = newTemporaryFile();
     try {
       HdfsOutput.writeSmallFile(fileSystem, temporary, content, HdfsOutput.Option.SYNC);
       hdfs.rename(temporary, file, Options.Rename.OVERWRITE);

@@ -81,7 +81,8 @@ final class CopiedRecordsTest {
     try (CopiedRecords records = open()) {
       records.catchUp();
       Files.createFile(directory.resolve("copies"));
-      assertThatThrownBy(() -> records.create(NAME, bytes("lost"))).hasMessageContaining("Cannot use the copy");
+      assertThatThrownBy(() -> records.create(NAME, bytes("lost")))
+          .hasMessageContaining("Cannot use the copy");
       assertThat(records.read(NAME)).isEmpty();
     }
   }
@@ -99,7 +100,8 @@ final class CopiedRecordsTest {
 
   @Test
   void aRecordWithoutACopyComesBackFromMemory() throws IOException {
-    try (CopiedRecords records = open().toleratingOutages(); CopiedRecords other = open()) {
+    try (CopiedRecords records = open().toleratingOutages();
+        CopiedRecords other = open()) {
       records.catchUp();
       Files.createFile(directory.resolve("copies"));
       records.create(NAME, bytes("remembered"));
@@ -111,7 +113,8 @@ final class CopiedRecordsTest {
   }
 
   @Test
-  void aRefusedCopyFollowsLater() throws IOException { try (CopiedRecords records = open().toleratingOutages()) {
+  void aRefusedCopyFollowsLater() throws IOException {
+    try (CopiedRecords records = open().toleratingOutages()) {
       records.catchUp();
       Path obstacle = Files.createFile(directory.resolve("copies"));
       assertThat(records.create(NAME, bytes("late"))).isTrue();
@@ -140,7 +143,7 @@ final class CopiedRecordsTest {
   void copiesArePrivateAndWrittenAtOnce() throws IOException {
     try (CopiedRecords records = open().toleratingOutages()) {
       records.create(NAME, bytes("content"));
-      
+
       assertThat(Files.getPosixFilePermissions(directory.resolve("copies")))
           .isEqualTo(PosixFilePermissions.fromString("rwx------"));
     }

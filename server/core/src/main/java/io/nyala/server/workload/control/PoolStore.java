@@ -11,6 +11,7 @@ import io.nyala.server.workload.pool.PoolDefinitions;
 import io.nyala.server.workload.pool.PoolDocument;
 import io.nyala.server.workload.pool.PoolDocumentReader;
 import io.nyala.spi.error.NyalaException;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
@@ -32,6 +33,9 @@ public final class PoolStore {
 
   /** The text from which {@link #current} was read. Guarded by this object's monitor. */
   private String currentText = "";
+
+  /** The pool file repeats a refused change every second. Guarded by this object's monitor. */
+  private List<Object> auditedChange = List.of();
 
   public PoolStore(VersionedRecords records, ActivePools pools, PoolAudit audit) {
     this.records = records;
@@ -96,7 +100,11 @@ public final class PoolStore {
     PoolDocument document =
         new PoolDocument(definitions, storedRevision + 1, changedBy, audit.clock().millis());
     String text = JsonWriter.write(document.toJson());
-    audit.recordChange(requester, "revision " + document.revision() + " by " + changedBy, text);
+    List<Object> change = List.of(definitions, storedRevision, changedBy);
+    if (!change.equals(auditedChange)) {
+      audit.recordChange(requester, "revision " + document.revision() + " by " + changedBy, text);
+      auditedChange = change;
+    }
     boolean isStored =
         stored.isPresent()
             ? records.replace(RECORD_NAME, stored.get().version(), text.getBytes(UTF_8))

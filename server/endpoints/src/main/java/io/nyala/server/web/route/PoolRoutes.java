@@ -75,7 +75,8 @@ public record PoolRoutes(
       throw new NyalaException(
           ErrorCode.STORAGE_ERROR,
           "Cannot store the pool definition, because ZooKeeper does not answer or HDFS refuses the copy. The change may or"
- + " may not have been stored. Check the definition later. Cause: " + e.getMessage(),
+              + " may not have been stored. Check the definition later. Cause: "
+              + e.getMessage(),
           e);
     }
     return store.current().toJson();
