@@ -699,12 +699,6 @@
               <execution><goals><goal>check</goal></goals><phase>validate</phase></execution>
             </executions>
           </plugin>
-          <plugin>
-            <artifactId>maven-checkstyle-plugin</artifactId>
-            <executions>
-              <execution><id>gates</id><goals><goal>check</goal></goals><phase>process-sources</phase></execution>
-            </executions>
-          </plugin>
         </plugins>
       </build>
     </profile>
@@ -715,7 +709,7 @@
       <properties><nyala.format.since>origin/HEAD</nyala.format.since></properties>
     </profile>
     <profile>
-      <!-- -Plint, as in CI: warnings of javac and Error Prone fail the build, and the formatter reads all files. The profile
+      <!-- -Plint, as in CI: Checkstyle, javac's warnings and Error Prone fail the build, and the formatter reads all files. The profile
            also activates itself for a module whose tests have run before, which Maven compiles again only after a change.
            Newer compilers know more warnings than these rules were made for. -->
       <id>lint</id>
@@ -727,6 +721,12 @@
       <properties><nyala.format.since>NONE</nyala.format.since></properties>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <executions>
+              <execution><id>gates</id><goals><goal>check</goal></goals><phase>process-sources</phase></execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>

@@ -39,6 +39,7 @@ import org.apache.thrift.transport.TMemoryInputTransport;
 import org.apache.thrift.transport.TTransportFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -200,6 +201,7 @@ class DriverFailoverTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"binary", "http"})
+  @Tag("ci")
   void leavesACoordinatorThatFallsSilentInTheMiddleOfAReply(String transport) throws Exception {
     try (Connection connection =
             DriverManager.getConnection(url(transport) + ";livenessTimeout=1");
@@ -211,6 +213,7 @@ class DriverFailoverTest {
   }
 
   @Test
+  @Tag("ci")
   void waitsForAHealthyCoordinatorLongerThanTheLivenessTimeout() throws Exception {
     try (Connection connection = DriverManager.getConnection(url("binary") + ";livenessTimeout=1");
         Statement statement = connection.createStatement()) {

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -137,6 +138,7 @@ class CompiledAgainstInterpretedTest {
   }
 
   @Test
+  @Tag("ci")
   void randomExpressions() {
     long seed = Long.getLong("nyala.test.seed", 20_261_122);
     int runs = Integer.getInteger("nyala.test.expressions", 250);
@@ -164,6 +166,7 @@ class CompiledAgainstInterpretedTest {
 
   /** Parts in common are computed once, but never for a row that nobody asks them for. */
   @Test
+  @Tag("ci")
   void randomExpressionsWithCommonSubexpressions() {
     long seed = Long.getLong("nyala.test.seed", 20_261_222);
     int runs = Integer.getInteger("nyala.test.expressions", 250) / 2;

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +63,7 @@ class LargeTextsTest {
         "true  | greatest('d', repeat('a', n), lower(greatest(repeat('b', n), repeat('c', n))))",
         "false | greatest('d', repeat('a', n), lower(greatest(repeat('b', n), repeat('c', n))))",
       })
+  @Tag("ci")
   void areRefusedAndLeaveRoom(boolean compiled, String text) {
     ExpressionCompiler compiler =
         compiled ? ExpressionCompiler.compiling() : ExpressionCompiler.interpreting();

@@ -22,6 +22,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,7 @@ class LargeValuesTest {
         "get_json_object(concat('[', repeat('1,', %2$d), '1]'), '$[0]')",
         "xpath_int(concat('<a>', repeat('<b/>', %2$d), '</a>'), 'count(/a/b)')"
       })
+  @Tag("ci")
   void areRefused(String text) {
     assertTooLarge(
         parse(text.formatted(BytesBuilder.MAX_BYTES, BytesBuilder.MAX_BYTES / 5)),

@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,7 @@ class CheckpointWriterTest {
   }
 
   @Test
+  @Tag("ci")
   void loopsWithoutReadsReachTheStepLimit() {
     assertThatThrownBy(() -> find("a", NESTED)).hasMessageContaining("after 50001000 steps");
   }

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Patterns that would hold a thread for good. */
@@ -61,6 +62,7 @@ class RegularExpressionTest {
   }
 
   @Test
+  @Tag("ci")
   void endlessBacktrackingGivesUp() {
     assertThatThrownBy(() -> matches("x".repeat(200), ENDLESS, new CancellationToken()))
         .isInstanceOf(NyalaException.class)
@@ -98,6 +100,7 @@ class RegularExpressionTest {
 
   /** Only the JDK knows what it leaves in such a group. */
   @Test
+  @Tag("ci")
   void groupsInNestedRepetitionsStayHard() {
     assertThatThrownBy(() -> extract("x".repeat(200) + "-xxxy", "(?:(x){1,9}x{1,9}){1,20}y"))
         .isInstanceOf(NyalaException.class)

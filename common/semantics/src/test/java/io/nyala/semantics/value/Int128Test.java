@@ -6,9 +6,11 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every operation against BigInteger over numbers of all lengths. */
+@Tag("ci")
 class Int128Test {
   private static final BigInteger MAX = BigInteger.ONE.shiftLeft(127).subtract(BigInteger.ONE);
   private static final BigInteger MIN = BigInteger.ONE.shiftLeft(127).negate();

@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class PlanCodecTest {
@@ -250,6 +251,7 @@ final class PlanCodecTest {
   }
 
   @Test
+  @Tag("ci")
   void hostileBytesGiveProtocolErrorsOnly() {
     Random random = new Random(5);
     byte[] good = PlanCodec.encode(plan());

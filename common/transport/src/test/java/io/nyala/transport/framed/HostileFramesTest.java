@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import javax.security.auth.Subject;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * understands, cuts off the rest, and keeps nothing of either. {@code
  * -Dnyala.hostile.frames=1000000} sends more, {@code -Dnyala.hostile.seed=N} begins elsewhere.
  */
+@Tag("ci")
 final class HostileFramesTest {
   private static final int FRAMES = Integer.getInteger("nyala.hostile.frames", 6_000);
   private static final long SEED = Long.getLong("nyala.hostile.seed", 11);

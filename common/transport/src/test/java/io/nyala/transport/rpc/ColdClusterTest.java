@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.security.auth.Subject;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many daemons open their first connections at the same time. */
@@ -84,6 +85,7 @@ final class ColdClusterTest {
   }
 
   @Test
+  @Tag("ci")
   void hundredsOfPeersConnectToOneServerAtOnce() throws Exception {
     RpcAddress server = startServer("cold0/localhost", REALM.login("cold0/localhost"));
     List<NettyRpcClientFactory> hosts = new ArrayList<>();

@@ -40,6 +40,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.security.auth.Subject;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  * record is answered or ends the connection, and nothing stays. {@code
  * -Dnyala.hostile.records=1000000} sends more, {@code -Dnyala.hostile.seed=N} begins elsewhere.
  */
+@Tag("ci")
 final class HostileRecordsTest {
   private static final int RECORDS = Integer.getInteger("nyala.hostile.records", 6_000);
   private static final long SEED = Long.getLong("nyala.hostile.seed", 13);

@@ -40,6 +40,7 @@ import java.util.function.Supplier;
 import javax.security.auth.Subject;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -183,6 +184,7 @@ final class NettyRpcTest {
   }
 
   @Test
+  @Tag("ci")
   void carriesLargePayloadsBothWays() throws Exception {
     byte[] large = new byte[6 << 20];
     new Random(1).nextBytes(large);
@@ -210,6 +212,7 @@ final class NettyRpcTest {
   }
 
   @Test
+  @Tag("ci")
   void aConnectionThatIsNotReadIsNotTakenForDead() throws Exception {
     try (NettyRpcServer busy =
             server(PINGING, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -256,6 +259,7 @@ final class NettyRpcTest {
   }
 
   @Test
+  @Tag("ci")
   void outlivesALongSilenceOfTheHandler() throws Exception {
     InetSocketAddress bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (NettyRpcServer pinged = server(PINGING, bind);

@@ -42,6 +42,7 @@ import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import javax.security.auth.Subject;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -120,6 +121,7 @@ final class RpcTlsTest {
   }
 
   @Test
+  @Tag("ci")
   void callsWorkAndTamperingEndsTheConnection() throws Exception {
     byte[] large = new byte[6 << 20];
     new Random(1).nextBytes(large);
@@ -175,6 +177,7 @@ final class RpcTlsTest {
   }
 
   @Test
+  @Tag("ci")
   void nobodyGetsInBetweenWithACertificateThatIsTrusted() throws Exception {
     Path other = TestCertificate.write(directory.resolve("other.p12"));
     TestCertificate.trust(other, trust);
@@ -231,6 +234,7 @@ final class RpcTlsTest {
   }
 
   @Test
+  @Tag("ci")
   void aRenewedCertificateNeedsNoRestartOfEitherSide() throws Exception {
     try (NettyRpcServer server = server(tls(), "127.0.0.1");
         NettyRpcClientFactory clients =

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLSocket;
 import javax.security.sasl.SaslException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -175,6 +176,7 @@ final class ServerTlsTest {
   }
 
   @Test
+  @Tag("ci")
   void aRenewedCertificateIsUsedAndABrokenOneIsNot() throws Exception {
     Path store = TestCertificate.write(directory.resolve("a.p12"));
     Path first = Files.copy(store, directory.resolve("first.p12"));

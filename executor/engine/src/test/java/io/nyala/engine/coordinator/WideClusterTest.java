@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The calls and bytes of a query follow its work, not the size of the cluster. */
 final class WideClusterTest {
   @Test
+  @Tag("ci")
   void smallJoinsNeedFewCallsOn200Executors() throws Exception {
     try (TestCluster cluster = ScaleMeasurements.startCluster(200)) {
       assertThat(ScaleMeasurements.sum(ScaleMeasurements.callsOfJoin(cluster, 1))).isLessThan(100);
@@ -46,6 +48,7 @@ final class WideClusterTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
+  @Tag("ci")
   void splitsArriveInPortionsAndAreReadOnce(int executors) throws Exception {
     ScaleMeasurements.LargeScan scan = ScaleMeasurements.runLargeScan(executors, 20_000);
     assertThat(scan.largestRequestBytes()).isLessThan(200_000);
@@ -53,6 +56,7 @@ final class WideClusterTest {
   }
 
   @Test
+  @Tag("ci")
   void aLostAnswerLosesAndRepeatsNoRows() throws Exception {
     try (TestCluster cluster = ScaleMeasurements.startCluster(12)) {
       Set<String> methods = Set.of(TaskProtocol.FETCH, TaskProtocol.SEND_JOIN_KEYS);
@@ -130,6 +134,7 @@ final class WideClusterTest {
   /** The splits claim to be tiny, but never end until the query has started again. */
   @ParameterizedTest
   @CsvSource({"false, 1", "true, 0"})
+  @Tag("ci")
   void aStageWithUnexpectedWorkStartsAgainOnAllExecutors(boolean hidesSizes, int events)
       throws Exception {
     try (TestCluster cluster =

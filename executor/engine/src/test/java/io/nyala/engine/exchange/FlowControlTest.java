@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -33,6 +34,7 @@ final class FlowControlTest {
 
   @ParameterizedTest
   @EnumSource(Kind.class)
+  @Tag("ci")
   void allPagesArriveOnceInOrderWithinTheLimit(Kind kind) {
     for (int seed = 0; seed < SEEDS; seed++) {
       try {

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Exchanges between 200 executors. */
@@ -41,12 +42,14 @@ final class WideExchangeTest {
   }
 
   @Test
+  @Tag("ci")
   void aWaitingExchangeMakesNoCalls() throws Exception {
     assertThat(ExchangeMeasurements.callsWhileWaiting(EXECUTORS, Duration.ofMillis(1200)))
         .doesNotContainKeys(TaskProtocol.FETCH, TaskProtocol.ABANDON);
   }
 
   @Test
+  @Tag("ci")
   void aRuntimeFilterTakesTwoMessagesForEachExecutor() throws Exception {
     try (TestCluster cluster = ExchangeMeasurements.startCluster(EXECUTORS)) {
       cluster.tables().put("db.large", TYPES, rows(2000, 1, 0), EXECUTORS);

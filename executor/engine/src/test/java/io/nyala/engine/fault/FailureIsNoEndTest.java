@@ -50,12 +50,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Injects failures into every step of every operator, into spill files and into the workers of
  * user-defined functions. The query must fail, and no writer may finish with a part of its rows.
  */
+@Tag("ci")
 final class FailureIsNoEndTest {
   private static final List<DataType> TYPES =
       List.of(DataType.BIGINT, new DataType.ArrayType(DataType.BIGINT));

@@ -30,11 +30,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every fault point × every kind, early and late: afterwards nothing is held anywhere. */
+@Tag("ci")
 final class FaultMatrixTest {
   private static final List<DataType> TYPES = List.of(DataType.BIGINT, DataType.STRING);
   private static final List<String> POINTS =

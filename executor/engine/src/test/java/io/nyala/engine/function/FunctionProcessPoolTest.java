@@ -48,12 +48,14 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real functions of users in real workers, good ones and bad ones. */
 @EnabledForJreRange(maxVersion = 23, disabledReason = "refused, see FunctionIsolationTest")
+@Tag("ci")
 class FunctionProcessPoolTest {
   private static final String HIVE = "org.apache.hadoop.hive.ql.udf.generic.";
 

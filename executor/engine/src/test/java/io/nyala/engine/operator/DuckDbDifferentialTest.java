@@ -33,12 +33,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Operators over random rows, rich in NULLs and duplicates, against DuckDB. */
+@Tag("ci")
 final class DuckDbDifferentialTest {
   private static final long SEED = 20260117;
   private static final DecimalType NARROW = new DecimalType(12, 2);

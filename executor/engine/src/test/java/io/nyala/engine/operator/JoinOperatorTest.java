@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Every kind against a nested loop over Java values, with random rows rich in NULLs and duplicates.
  */
 @SuppressWarnings("EnumOrdinal") // seeds and a compact switch
+@Tag("ci")
 final class JoinOperatorTest {
   private static final List<DataType> TYPES =
       List.of(DataType.BIGINT, DataType.STRING, DataType.BIGINT);

@@ -25,6 +25,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Window functions over partitions that are larger than memory, against DuckDB. */
@@ -220,6 +221,7 @@ final class StreamedPartitionTest {
 
   /** Each value of the order key has more rows than fit. */
   @Test
+  @Tag("ci")
   void peersNeedNotFitIntoMemory() throws Exception {
     Map<String, WindowCall> calls = new LinkedHashMap<>();
     calls.put("rank() OVER ()", ranking("rank"));

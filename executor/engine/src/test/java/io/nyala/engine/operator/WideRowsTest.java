@@ -30,6 +30,7 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -114,6 +115,7 @@ final class WideRowsTest {
   @EnumSource(
       value = JoinKind.class,
       names = {"INNER", "FULL", "LEFT_SEMI"})
+  @Tag("ci")
   void joinsTakeAFewAtATime(JoinKind kind) {
     Join join =
         new Join(
@@ -200,6 +202,7 @@ final class WideRowsTest {
 
   /** What is charged before rows are stored is enough, and not much more than they take. */
   @Test
+  @Tag("ci")
   void storedTextsTakeWhatWasForetold() {
     Random random = new Random(5);
     for (int longest : new int[] {10, 2_000, 17_000, 140_000, 300_000}) {

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -146,6 +147,7 @@ class JoinSkewHandlerTest {
     "LEFT_MARK, -1",
     "LEFT_MARK, 7"
   })
+  @Tag("ci")
   void allExecutorsJoinTheRowsOfAFrequentKey(JoinKind kind, long frequent) throws Exception {
     Answer alone = run(kind, frequent, 1);
     assertThat(alone.rows()).isPositive();

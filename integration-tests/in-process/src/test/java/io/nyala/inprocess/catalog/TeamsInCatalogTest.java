@@ -24,6 +24,7 @@ import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.thrift.TException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -167,6 +168,7 @@ final class TeamsInCatalogTest {
   }
 
   @Test
+  @Tag("ci")
   void concurrentTeamsNeitherFailNorEvictForeignTables() throws Exception {
     site.run("create table default.bystander (id int)");
     TableName bystander = new TableName("default", "bystander");

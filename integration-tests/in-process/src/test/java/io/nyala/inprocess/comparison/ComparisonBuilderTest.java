@@ -22,11 +22,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replays the expressions that {@link HiveRecorder} asked, many in one statement. */
+@Tag("ci")
 class ComparisonBuilderTest {
   private static final int BATCH = 200;
   private static final int CONDITIONS = 40;

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The tables {@code big}, {@code mid} and {@code small} claim false sizes, their copies {@code
  * *_none} have no statistics, and those named {@code *_true} have the right ones.
  */
+@Tag("ci")
 final class PlanCorrectionTest {
   private static final int LIMIT_BYTES = 4_000;
 

@@ -25,12 +25,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tables STORED BY JDBC against a real PostgreSQL, whose log shows what it was sent. */
 @Timeout(120)
+@Tag("ci")
 class PostgresTablesTest {
   private static final String STAGING_TABLES =
       "SELECT tablename FROM pg_tables WHERE tablename LIKE 'nyala_stage%'";

@@ -26,12 +26,14 @@ import org.apache.hadoop.hive.metastore.api.DataConnector;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Connectors and remote databases, against a real PostgreSQL. */
 @Timeout(120)
+@Tag("ci")
 final class RemoteDatabasesTest {
   private static final String DENIED = "ACCESS_DENIED";
 

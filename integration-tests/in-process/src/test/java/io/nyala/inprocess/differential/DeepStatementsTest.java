@@ -11,6 +11,7 @@ import io.nyala.spi.error.NyalaException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +58,7 @@ class DeepStatementsTest {
   /** As programs write them. */
   @ParameterizedTest
   @CsvSource({"a, +, 1000, 1001", "abs(a), -, 999, -998", "s, ||, 1000, x"})
+  @Tag("ci")
   void chains(String operand, String operator, int operators, String first) throws Exception {
     String chain = operand + (" " + operator + " " + operand).repeat(operators);
     String expected = first.equals("x") ? "x".repeat(operators + 1) : first;

@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * over buckets and partitions. {@code -Dnyala.differential.queries=N} asks for more of them, {@code
  * -Dnyala.differential.seed=N} for others.
  */
+@Tag("ci")
 class DifferentialQueryTest {
   private static final int QUERIES = Integer.getInteger("nyala.differential.queries", 250);
   private static final long SEED = Long.getLong("nyala.differential.seed", 20_260_101L);

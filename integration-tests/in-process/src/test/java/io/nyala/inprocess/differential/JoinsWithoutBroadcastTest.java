@@ -20,6 +20,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -100,6 +101,7 @@ final class JoinsWithoutBroadcastTest {
         "exists (select 1; true; r.a = l.a",
         "exists (select 1; true; r.c = 3",
       })
+  @Tag("ci")
   void marksHaveThreeValues(String start, String comparison, String filter) throws Exception {
     String subquery = " from $r r where " + filter;
     assertSameRows(

@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Windows and range joins over a log with one very frequent user give DuckDB's answers. The log is
  * large enough for sorts in buckets and for long partitions.
  */
+@Tag("ci")
 final class LogWindowsTest {
   private static final String LOG =
       """

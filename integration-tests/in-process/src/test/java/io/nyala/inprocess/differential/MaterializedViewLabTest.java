@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * -Dnyala.differential.queries=N} asks for more of them, {@code -Dnyala.differential.seed=N} for
  * others.
  */
+@Tag("ci")
 class MaterializedViewLabTest {
   private static final int QUERIES = Integer.getInteger("nyala.differential.queries", 150);
   private static final long SEED = Long.getLong("nyala.differential.seed", 20_260_101L);

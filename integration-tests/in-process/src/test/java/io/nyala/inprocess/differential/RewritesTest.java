@@ -17,6 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Queries at the limits of a rewrite answer with all optional phases as without any. The statistics
  * lie: small tables pass for large ones, so that all rules fire that pay only there.
  */
+@Tag("ci")
 class RewritesTest {
   private static QueryLab lab;
 

@@ -24,6 +24,7 @@ import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.thrift.TException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -123,6 +124,7 @@ final class SparkFixturesTest {
   }
 
   @Test
+  @Tag("ci")
   void expressionsInViewsGiveTheValuesOfSparkOrAreRefused() throws Exception {
     // These may be refused, and must otherwise be right.
     List<String> refusable = SparkFixtures.lines("refused.txt");

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,7 @@ final class FailedWritesTest {
     "1, create transactional table t1 (id int; n bigint) stored as orc",
     "2, create table t2 (id int; n bigint) stored by iceberg"
   })
+  @Tag("ci")
   void failedInsertCommitsNothing(int number, String create) {
     run(create.replace(';', ','));
     String insert = "insert into t" + number + " " + QUERY;

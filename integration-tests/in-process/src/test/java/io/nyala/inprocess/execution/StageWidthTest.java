@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The width of stages on 200 executors, for a user under a row filter and without statistics. */
+@Tag("ci")
 final class StageWidthTest {
   private static final String JOIN =
       "select c.id, count(s.region) from sales s full join customers c on s.cust = c.id group by c.id order by 1";

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ class WarmUpTest {
   }
 
   @Test
+  @Tag("ci")
   void everyPlanRunsAndNoFileStays() throws Exception {
     Path work = directory.resolve("work 100% full");
     Files.writeString(
@@ -72,6 +74,7 @@ class WarmUpTest {
   }
 
   @Test
+  @Tag("ci")
   void aPlanCannotReadARealTable() {
     DistributedPlan plan = plans.get(0).plan();
     List<PlanFragment> fragments =

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -332,6 +333,7 @@ final class RefusedCommitTest {
   }
 
   @Test
+  @Tag("ci")
   void nobodyReadsRowsThatCanStillBeAborted() throws IOException {
     run("create external table whole (i int) location '" + table + "'");
     String id = interrupt("insert overwrite table t values (10, 1)", "before-deletes");

@@ -58,6 +58,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -339,6 +340,7 @@ final class FlightSqlTest {
   }
 
   @Test
+  @Tag("ci")
   void aStalledReaderHoldsNoThreadAndGetsAllRowsLater() throws Exception {
     Caller alice = new Caller("alice");
     FlightInfo info = alice.sql.execute(FlightSqlServer.LARGE, alice.login);

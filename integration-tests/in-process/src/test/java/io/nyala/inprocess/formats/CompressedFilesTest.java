@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** LZO tables, and the codecs that a session chooses. The program lzop wrote the .lzo fixtures. */
@@ -81,6 +82,7 @@ class CompressedFilesTest extends FormatFixture {
   }
 
   @Test
+  @Tag("ci")
   void textOutputHasTheCodecOfTheSession() throws IOException {
     run(
         "set hive.exec.compress.output=true",

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The SerDes and class names of third parties. */
@@ -16,6 +17,7 @@ class JsonSerdesTest extends FormatFixture {
 
   /** The file has a type, a property, a line, and the JSON of the value that OpenX's 1.3 reads. */
   @Test
+  @Tag("ci")
   void openxGivesTheAnswersOfTheOriginal() throws IOException {
     SoftAssertions softly = new SoftAssertions();
     int number = 0;

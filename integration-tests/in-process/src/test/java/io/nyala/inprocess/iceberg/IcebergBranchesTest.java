@@ -9,6 +9,7 @@ import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ final class IcebergBranchesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"'format-version'='1'", "", "'format-version'='3'", COPY_ON_WRITE})
+  @Tag("ci")
   void writesChangeOnlyTheirBranch(String properties) {
     String table = create(properties);
     String branch = branchOf(table);

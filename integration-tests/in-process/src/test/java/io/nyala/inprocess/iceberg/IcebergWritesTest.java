@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,6 +84,7 @@ final class IcebergWritesTest {
         "month(dt), day(ts)",
         "day(dt), year(ts)"
       })
+  @Tag("ci")
   void conditionsFindTheRowsOfEveryPartition(String partitioning) {
     String table =
         SQL.create(
@@ -178,6 +180,7 @@ final class IcebergWritesTest {
         "'format-version'='3', 'write.format.default'='orc'",
         "'format-version'='3', " + COPY_ON_WRITE
       })
+  @Tag("ci")
   void changesGiveTheSameRowsInEveryMode(String properties) {
     String table = SQL.create("id int, v int, p int", "p", properties);
     SQL.run(
@@ -240,6 +243,7 @@ final class IcebergWritesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"'format-version'='2'", "'format-version'='3'", COPY_ON_WRITE})
+  @Tag("ci")
   void aConflictRunsTheStatementAgain(String properties) {
     String table = SQL.create("id int, v int", "", properties);
     LocalServer.Client other = SQL.server().client(ADMIN, new TestAccessControl());

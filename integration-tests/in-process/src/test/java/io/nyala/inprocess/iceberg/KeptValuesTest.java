@@ -19,6 +19,7 @@ import java.util.List;
 import org.apache.iceberg.DataFiles;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,7 @@ final class KeptValuesTest {
       int           | 7                 | w int               |
       struct<a:int,b:int> | named_struct('a',1,'b',2) | v struct<b:int,c:int> |
       """)
+  @Tag("ci")
   void conversionsAndRewritesKeepValues(
       String stored, String value, String declared, Boolean becomesIceberg) {
     SoftAssertions softly = new SoftAssertions();

@@ -8,6 +8,7 @@ import io.nyala.transport.testing.KerberosRealm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A broker that requires TLS and a password, or Kerberos. Only the administrator's files have the
  * logins.
  */
+@Tag("ci")
 class KafkaLoginTest {
   private static final String PLAIN =
       "org.apache.kafka.common.security.plain.PlainLoginModule required ";

@@ -11,10 +11,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker gets a new leader epoch. One partition loses the end of its log, the other does not. */
+@Tag("ci")
 final class LandingAfterElectionTest {
   private static final String LAND = "land from source as insert into target select id from source";
   private static final String LOG = "cut-0/00000000000000000000.log";

@@ -69,6 +69,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -500,6 +501,7 @@ final class ExecutorRewritesTest {
 
   /** The listener of this client has no workload, like that of a batch that is posted by HTTP. */
   @Test
+  @Tag("ci")
   void mergeAfterAWriteGivesUpItsLockIfItCannotStart() throws Exception {
     run("create table t (id int) tblproperties ('auto.merge'='true')");
     for (int i = 0; i < 9; i++) {

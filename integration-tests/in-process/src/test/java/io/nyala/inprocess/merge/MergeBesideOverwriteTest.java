@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,7 @@ final class MergeBesideOverwriteTest {
 
   @ParameterizedTest
   @MethodSource("cases")
+  @Tag("ci")
   void oldRowsNeverComeBack(String point, ForeignChange change, boolean crashes) {
     String table = "t" + tableCount++;
     SQL.run("create table " + table + " (id int) partitioned by (p int)");

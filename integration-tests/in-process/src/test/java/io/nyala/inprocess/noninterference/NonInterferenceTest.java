@@ -18,6 +18,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dnyala.secrecy.state=FILE} goes on where the last run with this file ended. A failure prints its
  * seed and stays as a file in {@code target/secrecy}.
  */
+@Tag("ci")
 class NonInterferenceTest {
   private static final int SCRIPTS = Integer.getInteger("nyala.secrecy.scripts", 120);
   private static final long SEED = Long.getLong("nyala.secrecy.seed", 1);

@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code nyala assess --catalog} names the views between tenants that their readers cannot use. */
+@Tag("ci")
 final class AssessedSharesTest {
   @Test
   void theReportListsExactlyTheViewsThatLendNothing(@TempDir Path directory) throws Exception {

@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -256,6 +257,7 @@ final class QueryProfilesTest {
     "true, CROSS_JOIN, 'into 4,000,000 rows'",
     "a.kind = b.kind or a.id + b.id = 1, JOIN_WITHOUT_KEY, '2,000 and 2,000 rows'"
   })
+  @Tag("ci")
   void joinThatMultipliesRowsIsReported(String condition, String kind, String figures) {
     ProfileDocument profile =
         admin.run("select max(a.id ^ b.id) from small a join small b on " + condition);

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -280,6 +281,7 @@ final class BucketPruningTest {
   }
 
   @Test
+  @Tag("ci")
   void randomConditionsOpenTheBucketsOfTheirKeys() {
     for (int i = 0; i < CONDITIONS; i++) {
       boolean fixesKey = i % 2 == 0;

@@ -29,6 +29,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Counts the partitions that statements fetch, and the directories and files that they list. The
  * table {@code events} has 200 days of 3 regions, and each partition has 2 files of one row.
  */
+@Tag("ci")
 final class LargeCatalogTest {
   private static final String ADMIN = TestAccessControl.ADMIN;
   private static final int CACHE_BYTES = 2_000_000;

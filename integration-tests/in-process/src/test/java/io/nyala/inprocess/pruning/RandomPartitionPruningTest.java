@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Calls each deterministic scalar function on partition columns. A copy without partitions gives
  * the right answer, and thereby the partitions that must be opened: each has one row.
  */
+@Tag("ci")
 final class RandomPartitionPruningTest {
   private static final int ROUNDS = Integer.getInteger("nyala.pruning.rounds", 1);
   private static final int MAX_TRIES = 3_000;

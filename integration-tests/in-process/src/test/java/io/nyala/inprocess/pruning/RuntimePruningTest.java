@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -179,6 +180,7 @@ final class RuntimePruningTest {
           01234 | (select dt, rank() over (order by dt, x) x from $t) f join days d on f.dt = d.day
           01234 | $t f join days d on f.dt = d.day where rand() + d.h < 5 or f.x is null
           """)
+  @Tag("ci")
   void readsOnlyThePartitionsThatCanMatch(String days, String from) {
     for (String table : KINDS) {
       Observed observed = observeRightAnswer("select count(*), sum(f.x) from " + from, table);
@@ -472,6 +474,7 @@ final class RuntimePruningTest {
   }
 
   @Test
+  @Tag("ci")
   void randomJoinsGiveTheAnswersOfTheCopy() {
     Random random = new Random(Long.getLong("nyala.pruning.seed", 1));
     for (int i = 0; i < 30 * Integer.getInteger("nyala.pruning.rounds", 1); i++) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ final class TopNBoundTest {
   }
 
   @Test
+  @Tag("ci")
   void firstRowsEqualThoseOfFullSort() {
     Random random = new Random(5);
     for (int i = 0; i < QUERIES; i++) {

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each function gives DuckDB's values for the columns of a table, compiled and interpreted. */
+@Tag("ci")
 class FunctionsTest {
   private static final int ROWS = 300;
   private static final int CALLS = 20;

@@ -30,10 +30,12 @@ import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code nyala assess} against servers in this process. */
+@Tag("ci")
 class AssessCommandTest {
   @TempDir static Path root;
   private static LocalServer server;

@@ -31,6 +31,7 @@ import org.apache.hadoop.security.alias.CredentialProviderFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests the connection to an Iceberg REST catalog: credentials, TLS, outages, and responses that
  * Nyala must not trust.
  */
+@Tag("ci")
 final class RestConnectionTest {
   private static final String KEY = "nyala.iceberg.rest.lake.";
 

@@ -36,6 +36,7 @@ import org.apache.iceberg.rest.RESTCatalog;
 import org.apache.iceberg.types.Types;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs SQL on the tables of a REST catalog, beside Iceberg's library as another engine. */
+@Tag("ci")
 final class RestStatementsTest {
   private static final Schema ONE_COLUMN =
       new Schema(Types.NestedField.optional(1, "id", Types.IntegerType.get()));

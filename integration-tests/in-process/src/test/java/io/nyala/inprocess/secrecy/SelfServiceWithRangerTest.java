@@ -2,12 +2,14 @@ package io.nyala.inprocess.secrecy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs the tests of self-service against a mock of Ranger Admin. The empty overrides leave out the
  * tests of what only the policy admin has: its own routes, and recorded editors and grantors.
  */
+@Tag("ci")
 final class SelfServiceWithRangerTest extends SelfServiceTest {
   @Test
   void aSubqueryNeedsALookupTable() {

@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs random writes on a transactional or Iceberg table, and compares its rows with a model after
  * each. The options {@code nyala.changes.steps} and {@code nyala.changes.seed} choose other runs.
  */
+@Tag("ci")
 final class RandomChangesTest {
   private static final int STEPS = Integer.getInteger("nyala.changes.steps", 15);
   private static final long SEED = Long.getLong("nyala.changes.seed", 1);

@@ -50,6 +50,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -172,6 +173,7 @@ final class LoadDataLocalTest {
         "table|stored as orc tblproperties ('transactional'='true')||text",
         "table|stored by iceberg||text"
       })
+  @Tag("ci")
   void appendsToAndOverwritesEachKindOfTable(
       String kind, String clauses, String partition, String format) throws SQLException {
     run("create " + kind + " kinds (a int, b string) " + Optional.ofNullable(clauses).orElse(""));
@@ -248,6 +250,7 @@ final class LoadDataLocalTest {
   }
 
   @Test
+  @Tag("ci")
   void loadsNothingFromAnUploadThatDoesNotEndWell() throws Exception {
     run("create table untouched (a int)");
     assertThatThrownBy(() -> loadContent(admin, "untouched", lines(MAX_BYTES / 8 + 1), null))

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dnyala.test.pictures=DIRECTORY}, the test also saves screenshots.
  */
 @Timeout(240)
+@Tag("ci")
 final class SqlBrowserTest {
   private static final String PICTURE_DIRECTORY = System.getProperty("nyala.test.pictures", "");
   private static final String EDITOR = "document.querySelector('.editor').shadowRoot";

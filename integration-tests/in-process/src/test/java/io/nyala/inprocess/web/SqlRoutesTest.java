@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -219,6 +220,7 @@ final class SqlRoutesTest {
   }
 
   @Test
+  @Tag("ci")
   void largeResultStopsAfterItsPreviewAndDownloadsInFull() throws Exception {
     Tab tab = new Tab("alice");
     JsonNode answer = tab.run(SqlPageServer.LARGE);
@@ -256,6 +258,7 @@ final class SqlRoutesTest {
   }
 
   @Test
+  @Tag("ci")
   void downloadOfAQueryThatFailsLateBreaksOff() throws Exception {
     Tab tab = new Tab("alice");
     tab.rows(SqlPageServer.LARGE + " WHERE assert_true(a.i + b.i < 898) IS NULL");

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Writes unsorted rows to many new partitions, and then to the existing ones. The executor has the
  * default configuration, and shares the heap with the coordinator and the metastore.
  */
+@Tag("ci")
 final class ManyPartitionsTest {
   private static final int PARTITIONS = Integer.getInteger("nyala.partitions.count", 60);
   private static final int ROWS_PER_PARTITION = Integer.getInteger("nyala.partitions.rows", 50);

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Writes on three executors with two threads each. The source has 60,000 rows in the partition
  * {@code large}, and 100 rows in each of 20 other partitions.
  */
+@Tag("ci")
 final class ScaledWritersTest {
   private static final int THREADS = 6;
   private static final String ACID = "stored as orc tblproperties ('transactional'='true')";

@@ -6,6 +6,7 @@ import io.nyala.it.TestSandbox;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ class BeelineTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("ci")
   void answersAndExplainsItselfToTheAdministrator() throws IOException, InterruptedException {
     try (BeelineProcess beeline = BeelineProcess.start(directory, "admin")) {
       beeline
@@ -69,6 +71,7 @@ class BeelineTest {
   }
 
   @Test
+  @Tag("ci")
   void sendsALocalFileFromAMachineWithoutASandbox() throws IOException, InterruptedException {
     Path file = Files.writeString(directory.resolve("numbers.txt"), "1200\n34\n");
     try (BeelineProcess beeline = BeelineProcess.startWithOwnTicket(directory, "etl")) {
@@ -81,6 +84,7 @@ class BeelineTest {
   }
 
   @Test
+  @Tag("ci")
   void ctrlCEndsTheQueryAndNotBeeline() throws IOException, InterruptedException {
     try (BeelineProcess beeline = BeelineProcess.start(directory, "admin")) {
       beeline
@@ -98,6 +102,7 @@ class BeelineTest {
   /** In a terminal that is dumb, Beeline could print "null" for each line of a file. */
   @ParameterizedTest
   @ValueSource(strings = {"-e", "-f"})
+  @Tag("ci")
   void runsAScriptAndPrintsItsRowsAlone(String option) throws IOException, InterruptedException {
     String text = "select 1 as a;\nselect 2\nas b;\n";
     String script =

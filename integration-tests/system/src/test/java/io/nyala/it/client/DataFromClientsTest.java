@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ class DataFromClientsTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("ci")
   void beelineSendsLocalFiles() throws Exception {
     Files.writeString(directory.resolve("rows.txt"), "1234567\n".repeat(150_000));
     try (BeelineProcess beeline =

@@ -14,6 +14,7 @@ import java.util.List;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hdfs.DistributedFileSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * listStatus}.
  */
 @ExtendWith(TestSandbox.class)
+@Tag("ci")
 class DirectoryEntryTest {
   /** The default of {@code dfs.ls.limit} in Hadoop's hdfs-default.xml. */
   private static final int ENTRIES_PER_PAGE = 1000;

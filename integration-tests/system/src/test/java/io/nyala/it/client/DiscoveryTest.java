@@ -14,6 +14,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ class DiscoveryTest {
    */
   @ParameterizedTest
   @MethodSource("hiveCases")
+  @Tag("ci")
   void hivesDriversFindACoordinator(String version, String ending) throws Exception {
     String classPath = HiveJdbcTest.driver(version) + ":" + Path.of("target", "test-classes");
     if (ending.startsWith("HA")) {
@@ -100,6 +102,7 @@ class DiscoveryTest {
   }
 
   @Test
+  @Tag("ci")
   void aSessionWithoutALoginReadsThePublishedNodesAndCannotChangeThem() throws Exception {
     List<String> refused = new ArrayList<>();
     for (String parent :

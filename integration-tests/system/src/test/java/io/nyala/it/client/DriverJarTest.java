@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ class DriverJarTest {
   }
 
   @Test
+  @Tag("ci")
   void worksAlone() throws IOException, InterruptedException {
     String url = TestSandbox.get().jdbcUrl("nyala", "default");
     String keytab =

@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.hadoop.fs.FileStatus;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs Hadoop's tools and the health report through {@code nyala hdfs}. */
 @ExtendWith(TestSandbox.class)
+@Tag("ci")
 final class HdfsToolsTest {
   @TempDir Path directory;
 

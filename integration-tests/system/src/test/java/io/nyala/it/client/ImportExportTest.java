@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code nyala import} and {@code nyala export} against the sandbox. */
 @ExtendWith(TestSandbox.class)
+@Tag("ci")
 final class ImportExportTest {
   private static final String TABLE = "default.imported_prices";
 

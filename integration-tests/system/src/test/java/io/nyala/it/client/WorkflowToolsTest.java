@@ -8,12 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Beeline with the command lines that Oozie and Airflow give it. */
 @ExtendWith(TestSandbox.class)
+@Tag("ci")
 class WorkflowToolsTest {
   @TempDir Path directory;
 

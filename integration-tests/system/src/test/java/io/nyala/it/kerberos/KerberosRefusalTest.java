@@ -34,6 +34,7 @@ import org.apache.thrift.transport.TSocket;
 import org.apache.thrift.transport.TTransport;
 import org.ietf.jgss.GSSException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,6 +125,7 @@ class KerberosRefusalTest {
 
   /** A listener who sends a token again, at once and when the ticket has ended. */
   @Test
+  @Tag("ci")
   void aTokenIsGoodForOneHandshake() throws KrbException, IOException, GSSException {
     TicketForge forge = TicketForge.ofCoordinator();
     // Loads the classes before the few seconds of the ticket begin.

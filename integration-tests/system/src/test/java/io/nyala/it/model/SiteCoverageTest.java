@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -48,6 +49,7 @@ class SiteCoverageTest {
 
   /** Runs histories on the model alone, in which every statement succeeds. */
   @Test
+  @Tag("ci")
   void generatorReachesEachAction() {
     Set<String> reached = new TreeSet<>();
     List<String> all =

@@ -11,12 +11,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applies and removes a tenant with the real command line. */
 @ExtendWith(TestSandbox.class)
+@Tag("ci")
 final class TenantCommandTest {
   private static String run(int expectedExitCode, String... arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of(TestSandbox.launcher().toString(), "tenant"));

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -209,6 +210,7 @@ final class WebInterfaceTest {
   }
 
   @Test
+  @Tag("ci")
   void theLinkFromTheCommandLineLeadsABrowserToTheTables(@TempDir Path directory) throws Exception {
     assumeTrue(Browser.program().isPresent(), "Chromium is not installed");
     String dataDirectory = TestSandbox.get().layout().root().toString();
@@ -243,6 +245,7 @@ final class WebInterfaceTest {
   }
 
   @Test
+  @Tag("ci")
   void thePolicyPageOpensAsTheSameUserAndCompletesOnlyVisibleNames() throws Exception {
     List<String> command = new ArrayList<>(TestSandbox.launcherCommand());
     command.addAll(

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * all.
  */
 @ExtendWith(TestSandbox.class)
+@Tag("ci")
 final class CheckCommandTest {
   /** A key or password that no report may contain. */
   static final String SECRET = "5ec2e7".repeat(10) + "abcd";

@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * The test needs a sandbox, because worker processes compute the sketch and geometry functions.
  */
 @ExtendWith(TestSandbox.class)
+@Tag("ci")
 final class FunctionReferenceTest {
   private static final Path PAGE = Path.of("../../docs/reference/functions.md");
   private static final Path EXAMPLES = Path.of("src/test/resources/io/nyala/it/sql/functions.txt");

@@ -13,6 +13,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.type.DataType;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -392,6 +393,7 @@ class QueryAnalysisTest {
   }
 
   @Test
+  @Tag("ci")
   void survivesHostileSizes() {
     assertThat(plan("select 1 from t where a = 1" + " and a = 1".repeat(9_999))).contains("AND(");
     assertThat(

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeepStackExecutorTest {
@@ -47,6 +48,7 @@ class DeepStackExecutorTest {
   }
 
   @Test
+  @Tag("ci")
   void aStackThatOverflowsIsAnErrorOfTheStatement() {
     assertThat((int) DeepStackExecutor.call("deep", () -> depth(100_000))).isEqualTo(100_000);
     assertThatThrownBy(() -> DeepStackExecutor.call("endless", () -> endless(0)))

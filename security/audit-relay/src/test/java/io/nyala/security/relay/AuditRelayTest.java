@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.ranger.audit.model.AuthzAuditEvent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ class AuditRelayTest {
   }
 
   @Test
+  @Tag("ci")
   void eachRecordArrivesOnceThroughOutagesRestartsAndPartialLines() throws IOException {
     Random random = new Random(7);
     List<Integer> ids = IntStream.range(0, 20_000).boxed().toList();

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.ranger.audit.model.AuthzAuditEvent;
 import org.apache.ranger.audit.provider.MiscUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -206,6 +207,7 @@ class FileAuditLogTest {
   }
 
   @Test
+  @Tag("ci")
   void aRecordTakenWhileTheLogClosesIsWritten() throws Exception {
     for (int round = 0; round < 50; round++) {
       Path ownDirectory = directory.resolve("round" + round);

@@ -44,6 +44,7 @@ import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -228,6 +229,7 @@ class BearerSchemeTest {
 
   /** Who could put in keys of his own could sign tokens. */
   @Test
+  @Tag("ci")
   void keysComeFromAServerThatIsTrusted() throws Exception {
     TestCertificates certificate = new TestCertificates(directory, "localhost");
     byte[] keys = new JWKSet(rsa.toPublicJWK()).toString().getBytes(StandardCharsets.UTF_8);

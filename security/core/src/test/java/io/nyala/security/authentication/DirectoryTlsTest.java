@@ -13,10 +13,12 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Passwords go to no directory but the one that is meant. */
+@Tag("ci")
 final class DirectoryTlsTest {
   @TempDir private static Path directory;
   private static TestCertificates ours;

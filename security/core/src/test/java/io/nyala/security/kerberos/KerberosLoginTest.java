@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import javax.security.auth.Subject;
 import javax.security.auth.kerberos.KerberosTicket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ class KerberosLoginTest {
   }
 
   @Test
+  @Tag("ci")
   void logsInAgainWhileTheOldTicketIsStillGood() throws Exception {
     try (TestKdc kdc = new TestKdc(directory)) {
       Path krb5 = directory.resolve("krb5.conf");

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerValiditySchedule;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -283,6 +284,7 @@ class AnyAccessCheckTest {
 
   /** Asks for each kind of access to each column, which the engine's answer to ANY must sum up. */
   @Test
+  @Tag("ci")
   void agreesWithTheKindsOneByOne() {
     Random random = new Random(7);
     String[] databases = {"sales", "s*", "*", "hr"};

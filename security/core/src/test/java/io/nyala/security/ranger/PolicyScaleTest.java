@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * -Dnyala.policies.count=10000 -Dnyala.policies.tables=100000} are the sizes that the documentation
  * speaks of.
  */
+@Tag("ci")
 class PolicyScaleTest {
   private static final int POLICIES = Integer.getInteger("nyala.policies.count", 1_000);
   private static final int TABLES = Integer.getInteger("nyala.policies.tables", 10_000);

@@ -48,6 +48,7 @@ import org.apache.ranger.plugin.policyengine.RangerAccessResourceImpl;
 import org.apache.ranger.plugin.policyengine.RangerAccessResult;
 import org.apache.ranger.plugin.policyengine.RangerPolicyEngine;
 import org.apache.ranger.plugin.service.RangerBasePlugin;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -80,6 +81,7 @@ final class RangerComparisonTest {
   private final Map<String, Integer> outcomes = new TreeMap<>();
 
   @Test
+  @Tag("ci")
   void neverShowsMoreThanRanger() {
     long first = Long.getLong("nyala.policies.seed", 0);
     compare(first, Integer.getInteger("nyala.policies.sets", 100), policies -> {});
@@ -90,6 +92,7 @@ final class RangerComparisonTest {
   }
 
   @Test
+  @Tag("ci")
   void noticesAnExemptionForOwnersThatReachesEverybody() {
     Consumer<PolicySet> fault =
         policies ->

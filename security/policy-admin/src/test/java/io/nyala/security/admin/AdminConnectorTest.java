@@ -18,6 +18,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class AdminConnectorTest {
   }
 
   @Test
+  @Tag("ci")
   void aRenewedCertificateNeedsNoRestart() throws Exception {
     Path used = directory.resolve("used.p12");
     Path first = store();

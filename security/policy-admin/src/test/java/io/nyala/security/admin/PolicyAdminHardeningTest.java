@@ -40,6 +40,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -262,6 +263,7 @@ class PolicyAdminHardeningTest {
   }
 
   @Test
+  @Tag("ci")
   void aBrowserWithoutKerberosLogsInByPassword() throws Exception {
     assumeTrue(Browser.program().isPresent(), "Chromium is not installed");
     String host = "localhost:" + server.port() + "/";

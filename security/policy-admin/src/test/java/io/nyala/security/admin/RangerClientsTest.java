@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The published RangerClient and the REST client of Ranger's plugins, in a process with a class
  * path of their own, against the policy admin.
  */
+@Tag("ci")
 class RangerClientsTest {
   private static final long MINUTES = 20;
 

@@ -56,6 +56,7 @@ import org.apache.hadoop.security.token.Token;
 import org.apache.hadoop.security.token.TokenIdentifier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,6 +152,7 @@ final class ClientPortsTest {
 
   @ParameterizedTest
   @CsvSource({"3.1.3", "4.0.1", "4.1.0"})
+  @Tag("ci")
   void kerberosOverHttp(String version) throws Exception {
     String output =
         client.run(
@@ -169,6 +171,7 @@ final class ClientPortsTest {
   }
 
   @Test
+  @Tag("ci")
   void aProxyOverHttp() throws Exception {
     String forBob = url("thrift-http", HTTP + KERBEROS + ";hive.server2.proxy.user=bob");
     assertThat(client.run("4.1.0", client.keytabLogin("hue"), forBob, "user"))
@@ -180,6 +183,7 @@ final class ClientPortsTest {
 
   @ParameterizedTest
   @CsvSource({"3.1.3", "4.1.0"})
+  @Tag("ci")
   void kerberosBehindTls(String version) throws Exception {
     assertThat(client.run(version, client.keytabLogin("alice"), url("thrift", KERBEROS), "user"))
         .contains("> user\n_c0:string\nalice\n");
@@ -187,6 +191,7 @@ final class ClientPortsTest {
 
   @ParameterizedTest
   @CsvSource({"3.1.3, thrift-ldap", "4.1.0, thrift-ldap", "4.1.0, thrift-http"})
+  @Tag("ci")
   void namesAndPasswords(String version, String port) throws Exception {
     String mode = port.equals("thrift-http") ? HTTP : "";
     assertThat(
@@ -208,6 +213,7 @@ final class ClientPortsTest {
 
   @ParameterizedTest
   @CsvSource({"3.1.3, thrift", "4.1.0, thrift", "4.1.0, thrift-http"})
+  @Tag("ci")
   void delegationTokens(String version, String port) throws Exception {
     UserIdentity alice = new UserIdentity("alice", "alice@NYALA.TEST", Set.of(), "127.0.0.1");
     String text = endpoint.tokens.issue(alice, "oozie");
@@ -229,6 +235,7 @@ final class ClientPortsTest {
 
   /** The server's name in the URL stands for {@code _HOST}, for Hive's drivers and ours. */
   @Test
+  @Tag("ci")
   void driversFillInTheHost() throws Exception {
     String url = url("thrift", ";principal=nyala/_HOST@NYALA.TEST");
     assertThat(client.run("4.1.0", client.keytabLogin("alice"), url, "user"))
@@ -348,6 +355,7 @@ final class ClientPortsTest {
   }
 
   @Test
+  @Tag("ci")
   void webTokens() throws Exception {
     String rest = HTTP + ";auth=jwt;jwt=";
     assertThat(client.run("4.1.0", NO_LOGIN, url("thrift-http", rest + token("nyala")), "user"))

@@ -18,6 +18,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ final class ServerDiscoveryTest {
 
   /** The URL of clusters, which names no server. */
   @Test
+  @Tag("ci")
   void driversFindTheServerInZooKeeper(@TempDir Path directory) throws Exception {
     ZooKeeperServer storage =
         new ZooKeeperServer(

@@ -34,6 +34,7 @@ import org.apache.thrift.TException;
 import org.apache.thrift.transport.TTransportException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * tells nothing of the inside, never an internal error, and nothing stays. {@code
  * -Dnyala.hostile.requests=1000000} sends more, {@code -Dnyala.hostile.seed=N} begins elsewhere.
  */
+@Tag("ci")
 final class HostileRequestsTest {
   private static final int REQUESTS = Integer.getInteger("nyala.hostile.requests", 2_000);
   private static final long SEED = Long.getLong("nyala.hostile.seed", 19);

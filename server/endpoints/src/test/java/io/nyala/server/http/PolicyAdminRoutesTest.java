@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -81,6 +82,7 @@ final class PolicyAdminRoutesTest {
   }
 
   @Test
+  @Tag("ci")
   void noneAnswersWithAnInternalError() throws Exception {
     HostileClient client = client(alice);
     List<String> faults = new ArrayList<>();

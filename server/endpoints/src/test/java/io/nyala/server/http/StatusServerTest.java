@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -181,6 +182,7 @@ final class StatusServerTest {
   }
 
   @Test
+  @Tag("ci")
   void aRenewedCertificateNeedsNoRestart() throws Exception {
     Map<String, String> settings = withCertificate();
     Path store = Path.of(settings.get("nyala.tls.keystore"));

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.util.HostPort;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -14,6 +15,7 @@ import org.slf4j.LoggerFactory;
  * Who has not even logged in must not fill the disk with what he sends, and nobody writes lines of
  * his own.
  */
+@Tag("ci")
 final class StrangersInLogsTest {
   @TempDir private Path directory;
 

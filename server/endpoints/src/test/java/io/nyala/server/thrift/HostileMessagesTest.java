@@ -32,6 +32,7 @@ import org.apache.thrift.transport.TMemoryInputTransport;
 import org.apache.thrift.transport.TTransportException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -101,6 +102,7 @@ final class HostileMessagesTest {
   }
 
   @Test
+  @Tag("ci")
   void afterTheLogin() throws TException {
     Random random = new Random(SEED);
     int threads = Thread.activeCount();
@@ -138,6 +140,7 @@ final class HostileMessagesTest {
   }
 
   @Test
+  @Tag("ci")
   void throughTheSocket() throws Exception {
     Random random = new Random(SEED);
     Subject alice = TestEndpoint.REALM.login("alice");

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,7 @@ final class JdbcClientsTest {
     "4.1.0,auth",
     "4.1.0,auth-conf"
   })
+  @Tag("ci")
   void driversRunStatements(String version, String protection) throws Exception {
     String output =
         client.run(
@@ -109,6 +111,7 @@ final class JdbcClientsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.1.3", "4.0.1", "4.1.0"})
+  @Tag("ci")
   void driversReadMetadata(String version) throws Exception {
     String output =
         client.run(
@@ -152,6 +155,7 @@ final class JdbcClientsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.1.3", "4.0.1"})
+  @Tag("ci")
   void driversCancelACompilationAndGetItsLateResults(String version) throws Exception {
     try (TestEndpoint early =
         new TestEndpoint(
@@ -180,6 +184,7 @@ final class JdbcClientsTest {
   }
 
   @Test
+  @Tag("ci")
   void aTicketCacheWorks() throws Exception {
     Path cache = TestEndpoint.REALM.ticketCache("bob");
     Path file = directory.resolve("jaas-cache");

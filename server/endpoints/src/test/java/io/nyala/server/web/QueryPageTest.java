@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * The page of one query and the comparison of two runs: their routes, and the pages in Chromium.
  */
+@Tag("ci")
 final class QueryPageTest {
   private static final String MARKUP = "<img src=x id=injected>";
   private static final String FOCUSED_NODE = "document.activeElement.dataset.key";

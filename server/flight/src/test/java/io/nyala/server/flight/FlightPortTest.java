@@ -51,6 +51,7 @@ import org.apache.arrow.vector.ipc.message.ArrowRecordBatch;
 import org.apache.arrow.vector.ipc.message.IpcOption;
 import org.apache.arrow.vector.ipc.message.MessageSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -326,6 +327,7 @@ class FlightPortTest {
   }
 
   @Test
+  @Tag("ci")
   void malformedRequestsAreRefusedAndLeaveNothing() throws Exception {
     start();
     byte[] schema;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nyala.server.statement.SessionSettings;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class VariableSubstitutionTest {
@@ -27,6 +28,7 @@ final class VariableSubstitutionTest {
   }
 
   @Test
+  @Tag("ci")
   void aVariableThatNamesItselfTwiceDoesNotFillTheMemory() {
     settings.set("hivevar:a", "${a}${a}");
     assertThatThrownBy(() -> VariableSubstitution.apply("select ${a}", settings))

@@ -61,6 +61,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -276,6 +277,7 @@ class WriteTransactionTest {
     "storage.commit.delete,2,true",
     "storage.commit.before-finished,1,true"
   })
+  @Tag("ci")
   void afterTheDecisionRecoveryFinishesAndReadersSeeAllOrNothing(
       String point, int time, boolean visible) throws IOException {
     create(KEYS);

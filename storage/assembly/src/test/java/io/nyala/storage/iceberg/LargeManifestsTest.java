@@ -33,6 +33,7 @@ import org.apache.iceberg.types.Conversions;
 import org.apache.iceberg.types.Types;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -134,6 +135,7 @@ final class LargeManifestsTest {
   }
 
   @Test
+  @Tag("ci")
   void aSelectiveScanOfManyFilesOpensOnlyTheManifestsOfItsPartitions() throws IOException {
     addManifests(100);
 

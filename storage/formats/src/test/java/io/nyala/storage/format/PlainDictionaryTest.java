@@ -6,9 +6,11 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("ci")
 class PlainDictionaryTest {
   @ParameterizedTest
   @ValueSource(longs = {0, -50_000, Long.MAX_VALUE - 100_000, Long.MIN_VALUE})

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -65,6 +66,7 @@ final class IcebergSamplesTest {
   }
 
   @TestFactory
+  @Tag("ci")
   Stream<DynamicTest> rowsAreThoseOfTheLibrary() throws IOException {
     return cases().map(line -> DynamicTest.dynamicTest(line[5], () -> check(line)));
   }

@@ -38,9 +38,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** Tables that Hive 4.0.1 has written give Hive's rows, for readers of different times. */
+@Tag("ci")
 final class HiveTablesTest {
   private static final Path ROOT = Path.of("src/test/resources/transactional").toAbsolutePath();
   private static final Pattern COLUMNS =

@@ -20,10 +20,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.hive.common.ValidWriteIdList;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compactions keep the rows and row ids of every state of the tables that Hive 4.0.1 wrote. */
+@Tag("ci")
 final class CompactedSamplesTest {
   private static final Path ROOT = Path.of("src/test/resources/transactional").toAbsolutePath();
   private static final Pattern COLUMNS = Pattern.compile("columns: \\[(.*)] partitioned by");

@@ -48,6 +48,7 @@ import org.apache.orc.Reader;
 import org.apache.orc.RecordReader;
 import org.apache.orc.TypeDescription;
 import org.apache.orc.Writer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ final class CompactedValuesTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("ci")
   void valuesOfAllTypesStayInTablesWithUpdates() throws IOException {
     for (int seed = 0; seed < 8; seed++) {
       Random random = new Random(seed);
@@ -94,6 +96,7 @@ final class CompactedValuesTest {
 
   @ParameterizedTest
   @EnumSource(names = {"ORC", "PARQUET", "TEXTFILE", "SEQUENCEFILE", "JSONFILE", "CSV"})
+  @Tag("ci")
   void rowsStayInInsertOnlyTables(FileFormat format) throws IOException {
     List<Column> columns = new ArrayList<>();
     for (String type :

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Random writes, aborts and compactions give the rows and row ids of a model. The system property
  * {@code nyala.compaction.histories} sets the number of seeds.
  */
+@Tag("ci")
 final class RandomHistoriesTest {
   private static final int SEEDS = Integer.getInteger("nyala.compaction.histories", 6);
   private static final int STEPS = 50;

@@ -42,6 +42,7 @@ import org.apache.hadoop.hive.metastore.api.TableMeta;
 import org.apache.thrift.TException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -246,6 +247,7 @@ final class OwnersWithoutLogTest {
   }
 
   @Test
+  @Tag("ci")
   void aBatchThatTimesOutIsHalved() {
     catalog.close();
     client.close();

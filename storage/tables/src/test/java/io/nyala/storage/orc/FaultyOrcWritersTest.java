@@ -46,6 +46,7 @@ import org.apache.orc.OrcProto.ColumnStatistics;
 import org.apache.orc.OrcProto.Stream.Kind;
 import org.apache.orc.TypeDescription;
 import org.apache.orc.Writer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -223,6 +224,7 @@ class FaultyOrcWritersTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("ci")
   void conditionsFindTheirRows(Fault fault) throws IOException {
     Path file = file(fault);
     for (String own : List.of("true", "false")) {

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +131,7 @@ class MixedColumnsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {7, 700, 4096})
+  @Tag("ci")
   void givesWhatTheLibraryGives(int batchSize) {
     long length = file.toFile().length();
     for (List<Column> columns : List.of(COLUMNS, CHANGED)) {

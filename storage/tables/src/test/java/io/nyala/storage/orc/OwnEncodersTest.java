@@ -44,6 +44,7 @@ import org.apache.orc.RecordReader;
 import org.apache.orc.TypeDescription;
 import org.apache.orc.Writer;
 import org.apache.orc.impl.RecordReaderImpl;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +107,7 @@ class OwnEncodersTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("ci")
   void bothReadersFindEveryRowFromEveryRowGroup(int seed) throws IOException {
     Random random = new Random(seed);
     List<List<Object>> rows = randomRows(random);
@@ -138,6 +140,7 @@ class OwnEncodersTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("ci")
   void statisticsAndFootersEqualThoseOfTheLibrary(int seed) throws IOException {
     Random random = new Random(seed);
     Path file =

@@ -31,6 +31,7 @@ import org.apache.parquet.internal.column.columnindex.OffsetIndex;
 import org.apache.parquet.io.LocalInputFile;
 import org.apache.parquet.io.api.Binary;
 import org.apache.parquet.schema.MessageType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,7 @@ class ChunkEncoderTest {
 
   @ParameterizedTest
   @CsvSource({"UNCOMPRESSED,2000,true,false", "ZSTD,1000000,true,true", "SNAPPY,9000,false,false"})
+  @Tag("ci")
   void chunksMeanTheSameAsThoseOfTheLibrary(
       String codec, String pageBytes, boolean hasDictionaries, boolean isMixed) throws IOException {
     List<List<Object>> rows = rows(new Random(codec.hashCode()));

@@ -25,6 +25,7 @@ import org.apache.parquet.format.ColumnChunk;
 import org.apache.parquet.format.ColumnMetaData;
 import org.apache.parquet.format.RowGroup;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -198,6 +199,7 @@ class DamagedFootersTest {
 
   @ParameterizedTest
   @EnumSource(Oddity.class)
+  @Tag("ci")
   void isRead(Oddity oddity) throws IOException {
     assertThat(ids(edited(oddity.name(), oddity.change)))
         .containsExactlyInAnyOrderElementsOf(ids(sound))

@@ -38,6 +38,7 @@ import org.apache.parquet.format.SchemaElement;
 import org.apache.parquet.format.Statistics;
 import org.apache.parquet.format.Type;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -304,6 +305,7 @@ class FaultyParquetWritersTest {
 
   @ParameterizedTest
   @EnumSource(Fault.class)
+  @Tag("ci")
   void noRowIsLost(Fault fault) throws IOException {
     Path faulty = directory.resolve(fault + ".parquet");
     EditedParquetFile.write(sound, faulty, fault.change);

@@ -35,6 +35,7 @@ import java.util.Random;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.parquet.hadoop.metadata.ParquetMetadata;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,7 @@ class ParquetCacheTest {
   /** Chosen rows only, some of them in pages that nothing else is wanted from. */
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 50, 900})
+  @Tag("ci")
   void rowsThatAreChosenAreTheSameAlone(int distance) {
     List<List<Object>> some =
         read(config(), scan(COLUMNS, Map.of()), whole(file, PARQUET), 4096, distance);

@@ -45,6 +45,7 @@ import org.apache.parquet.hadoop.util.HadoopInputFile;
 import org.apache.parquet.schema.ColumnOrder;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.MessageTypeParser;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,7 @@ class ParquetFormatTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"ZSTD", "SNAPPY", "GZIP", "LZ4", "UNCOMPRESSED"})
+  @Tag("ci")
   void whatWeWriteIsReadByUsAndByDuckDb(String codec) throws IOException, SQLException {
     List<List<Object>> rows = ParquetFixture.rows(7_000, new Random(codec.hashCode()));
     Path file = directory.resolve("ours.parquet");
@@ -129,6 +131,7 @@ class ParquetFormatTest {
     "V1,UNCOMPRESSED",
     "V2,UNCOMPRESSED"
   })
+  @Tag("ci")
   void weReadWhatDuckDbWrites(String version, String codec) throws IOException, SQLException {
     Path ours = directory.resolve("ours.parquet");
     ParquetFixture.write(ours, COLUMNS, ParquetFixture.rows(9_000, new Random(3)), Map.of());

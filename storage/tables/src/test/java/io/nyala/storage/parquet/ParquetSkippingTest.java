@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -129,6 +130,7 @@ class ParquetSkippingTest {
   }
 
   @Test
+  @Tag("ci")
   void noRowThatMeetsAConditionIsSkipped() throws IOException, SQLException {
     Random random = new Random(77);
     List<List<Object>> rows = ParquetFixture.rows(3_000, random);

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +153,7 @@ class HiveSerdesTest {
   /** More runs: {@code -Dnyala.hostile.files=<n>}. */
   @ParameterizedTest
   @MethodSource("filesToDamage")
+  @Tag("ci")
   void damageGivesRowsOrAnErrorThatNamesTheFile(String name) throws IOException {
     byte[] whole = Files.readAllBytes(written(name, directory));
     List<Column> columns = columnsOf(name);

@@ -40,6 +40,7 @@ import org.apache.hadoop.io.SequenceFile;
 import org.apache.hadoop.io.SequenceFile.CompressionType;
 import org.apache.hadoop.io.Text;
 import org.apache.hadoop.io.compress.CompressionCodecFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -93,6 +94,7 @@ class CutOffFilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"null", "deflate"})
+  @Tag("ci")
   void avro(String codec) throws IOException {
     Schema schema = SchemaBuilder.record("r").fields().requiredString("a").endRecord();
     Path file = directory.resolve("rows.avro");
@@ -113,6 +115,7 @@ class CutOffFilesTest {
 
   @ParameterizedTest
   @EnumSource(CompressionType.class)
+  @Tag("ci")
   void sequenceFiles(CompressionType compression) throws IOException {
     Path file = directory.resolve("rows.seq");
     Map<Long, Integer> boundaries = new HashMap<>();

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -221,6 +222,7 @@ class TextReaderTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 7, 16, 64, 1000})
+  @Tag("ci")
   void everyLineBelongsToExactlyOneSplit(int splitBytes) throws IOException {
     StringBuilder text = new StringBuilder();
     List<List<Object>> expected = new ArrayList<>();

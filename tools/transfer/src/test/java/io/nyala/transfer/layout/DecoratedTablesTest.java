@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Imports random tables with random titles, remarks, totals and notes. The result is right or a
  * question, but never wrong. The property {@code nyala.layout.tables} sets the number of tables.
  */
+@Tag("ci")
 class DecoratedTablesTest {
   private static final int TABLES = Integer.getInteger("nyala.layout.tables", 200);
   private static final List<String> WORDS =

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -237,6 +238,7 @@ class TableLayoutTest {
         ",;18000",
         "2024-01-31,Total North;500"
       })
+  @Tag("ci")
   void findsTheTotalsOfALongStatement(String total, int groupSize) throws IOException {
     Path file = statement(total, groupSize, 997);
     assertThat(catchThrowableOfType(CommandException.class, () -> ImportResult.of(file)))

@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +123,7 @@ class EncodingImportTest {
   }
 
   @Test
+  @Tag("ci")
   void looksAtTheWholeFile() throws IOException {
     StringBuilder names = new StringBuilder();
     for (int i = 0; i < 2000; i++) {
@@ -138,6 +140,7 @@ class EncodingImportTest {
     "windows-1252,SÃO/©/Müller,UTF-8,café",
     "windows-1251,Москва,UTF-8,Самара"
   })
+  @Tag("ci")
   void asksAboutASecondEncodingFarDown(String first, String name, String second, String last)
       throws IOException {
     Path file =

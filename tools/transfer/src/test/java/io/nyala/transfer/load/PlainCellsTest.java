@@ -47,6 +47,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -256,6 +257,7 @@ class PlainCellsTest {
   }
 
   @Test
+  @Tag("ci")
   void importsFilesAsTheGeneralRulesDo() throws IOException {
     int importedCount = 0;
     int caseCount = FORMS.size() * ROUNDS;

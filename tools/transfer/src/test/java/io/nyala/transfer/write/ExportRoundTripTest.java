@@ -21,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * a new table, with and without {@code --no-guess}. The property {@code nyala.roundtrip.factor}
  * multiplies the number of tables.
  */
+@Tag("ci")
 class ExportRoundTripTest {
   private static final int FACTOR = Integer.getInteger("nyala.roundtrip.factor", 1);
   private static final List<String> COMPRESSIONS = List.of(".gz", ".bz2", ".zst", ".xz", ".zip");

@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Patterns that are compiled to bytes print and parse as the JDK's formatters do. */
@@ -70,6 +71,7 @@ class DateFormatTest {
   private final Random random = new Random(11);
 
   @Test
+  @Tag("ci")
   void printsAndParsesAsTheJdkDoes() {
     DateFormat format = new DateFormat();
     for (int round = 0; round < ROUNDS / 20; round++) {

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -153,6 +154,7 @@ final class RangeJoinTest {
 
   @ParameterizedTest
   @EnumSource(value = JoinKind.class, mode = EnumSource.Mode.EXCLUDE, names = "LEFT_MARK")
+  @Tag("ci")
   void agreesWithDuckDb(JoinKind kind) throws Exception {
     for (Condition condition : conditions().toList()) {
       Join join = join(kind, condition.terms());

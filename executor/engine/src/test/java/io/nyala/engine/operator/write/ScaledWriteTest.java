@@ -32,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -106,6 +107,7 @@ final class ScaledWriteTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 16})
+  @Tag("ci")
   void aLargeWriteUsesEveryThread(int splits) throws Exception {
     try (TestCluster cluster = cluster(16, 2000, splits, FaultPoints.NONE)) {
       List<Long> files = rowsOfFiles(insert(cluster, StageWidth.ALL_EXECUTORS));
@@ -117,6 +119,7 @@ final class ScaledWriteTest {
   /** One of the executors has the directory. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
+  @Tag("ci")
   void theLossOfAnExecutorRepeatsNoRow(int lost) throws Exception {
     AtomicInteger batches = new AtomicInteger();
     CountDownLatch reached = new CountDownLatch(1);

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Damaged SQL is refused as the user's mistake, whatever the damage. {@code
  * -Dnyala.hostile.texts=1000000} reads more.
  */
+@Tag("ci")
 class HostileTextTest {
   private static final int TEXTS = Integer.getInteger("nyala.hostile.texts", 2_000);
   private static final long SEED = Long.getLong("nyala.hostile.seed", 5);

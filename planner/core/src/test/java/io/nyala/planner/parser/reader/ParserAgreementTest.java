@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,6 +33,7 @@ class ParserAgreementTest {
   private static final Pattern IGNORED = Pattern.compile("location=-?\\d+:-?\\d+|(, )?col\\d+");
 
   @Test
+  @Tag("ci")
   void agreeOnSqlFiles() throws IOException {
     List<String> texts = new ArrayList<>();
     try (Stream<Path> files = Files.walk(Path.of("../../integration-tests/sql"))) {
@@ -46,6 +48,7 @@ class ParserAgreementTest {
   }
 
   @Test
+  @Tag("ci")
   void agreeOnRandomStatements() {
     int count = Integer.getInteger("nyala.syntax.count", 4_000);
     RandomSyntax syntax = new RandomSyntax(Long.getLong("nyala.syntax.seed", 1));

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code nyala check} names each setting that a Ranger Admin lacks. */
@@ -31,6 +32,7 @@ final class RangerChecksTest {
           MockRangerAdmin.TRUSTED_PROXY);
 
   @Test
+  @Tag("ci")
   void exactlyTheMissingSettingsAreNamedAndNothingChanges() throws IOException {
     try (MockRangerAdmin ranger = new MockRangerAdmin("cm_hive", "admin")) {
       ranger.forget("stranger");

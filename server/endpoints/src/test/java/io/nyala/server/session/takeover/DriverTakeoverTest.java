@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,7 @@ final class DriverTakeoverTest {
   /** The second coordinator refuses the first one's cookie, and the driver logs in again. */
   @ParameterizedTest
   @MethodSource("hiveDrivers")
+  @Tag("ci")
   void hivesDriverContinuesBehindABalancer(String version, @TempDir Path directory)
       throws Exception {
     AtomicBoolean hasBroken = new AtomicBoolean();

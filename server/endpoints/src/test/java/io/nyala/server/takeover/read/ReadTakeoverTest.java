@@ -26,6 +26,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +76,7 @@ final class ReadTakeoverTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, SMALL, LARGE})
+  @Tag("ci")
   void aFaultAtAnyCallIsInvisible(int count) throws Exception {
     int pageRows = count == LARGE ? 15_000 : 12;
     for (Fault fault : List.of(Fault.BEFORE_CALL, Fault.BEFORE_ANSWER)) {

@@ -18,10 +18,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hive's driver over HTTP, behind a proxy that loses answers. */
+@Tag("ci")
 final class BrokenConnectionTest {
   /** Each is sent again, and that is answered. */
   private static final int LOST_FETCHES = 1;

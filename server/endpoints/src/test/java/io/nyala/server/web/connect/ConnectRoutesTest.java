@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,6 +123,7 @@ final class ConnectRoutesTest {
   }
 
   @Test
+  @Tag("ci")
   void thePageShowsValuesAsTextAndCopiesThem() throws Exception {
     assumeTrue(Browser.program().isPresent(), "Chromium is not installed");
     try (Browser browser = new Browser(directory.resolve("profile"), Map.of())) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Uses the login, the overview and the list of queries in Chromium. With {@code
  * -Dnyala.test.pictures=DIRECTORY}, the test also saves screenshots.
  */
+@Tag("ci")
 final class OverviewBrowserTest {
   private static final String PICTURE_DIRECTORY = System.getProperty("nyala.test.pictures", "");
   private static final String ROW_COUNT = "document.querySelectorAll('tbody tr').length";

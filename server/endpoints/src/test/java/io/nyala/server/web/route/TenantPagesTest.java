@@ -40,6 +40,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -308,6 +309,7 @@ final class TenantPagesTest {
   }
 
   @Test
+  @Tag("ci")
   void thePagesShowEachUserTheirPart(@TempDir Path profile) throws Exception {
     assumeTrue(Browser.program().isPresent(), "Chromium is not installed");
     try (Browser browser = new Browser(profile, Map.of())) {

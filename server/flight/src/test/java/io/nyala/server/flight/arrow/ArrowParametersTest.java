@@ -31,6 +31,7 @@ import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.DictionaryEncoding;
 import org.apache.arrow.vector.types.pojo.FieldType;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The Arrow types that results never have. {@link ArrowResultEncoderTest} reads all others. */
@@ -133,6 +134,7 @@ final class ArrowParametersTest {
   }
 
   @Test
+  @Tag("ci")
   void repeatedFieldNamesCountTowardsTheLimitOfARow() {
     for (boolean areNull : new boolean[] {false, true}) {
       ListVector list = ListVector.empty("p", allocator);

@@ -21,6 +21,7 @@ import org.apache.hadoop.hive.metastore.api.SerDeInfo;
 import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class LocationIndexTest {
@@ -241,6 +242,7 @@ final class LocationIndexTest {
   }
 
   @Test
+  @Tag("ci")
   void aLookupAmongManyTablesComparesFewPaths() {
     AtomicInteger comparisons = new AtomicInteger();
     OwnerMap owners =
