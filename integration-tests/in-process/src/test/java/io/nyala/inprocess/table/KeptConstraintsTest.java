@@ -597,8 +597,10 @@ final class KeptConstraintsTest {
           .doesNotContain("staff");
       assertThat(admin.error("alter table tree.p change a c int")).contains("constraints");
       assertThat(admin.error("alter table tree.p convert to iceberg")).contains("constraints");
-      // This change drops nothing by name.
-      admin.run("alter table tree.b change a a int constraint boss_key not null");
+      // These changes drop nothing by name.
+      admin.run(
+          "alter table tree.b change a c int constraint boss_key not null",
+          "alter table tree.b change c a int");
       assertThat(admin.rows("select a from tree.b")).isEqualTo("[]");
       assertThat(constraints.constraintsOf(staff)).contains(key);
       metastore.execute("DROP TRIGGER refusal ON \"TBLS\"");
