@@ -201,7 +201,10 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
           "Cannot use the copy of ZooKeeper's records in "
               + files.directory()
               + ": "
-              + (e.getCause() == null ? "copying takes longer" : e.getCause().getMessage()),
+              + // The NameNode appends its stack trace to a message.
+              (e.getCause() == null
+                  ? "copying takes longer"
+                  : String.valueOf(e.getCause().getMessage()).split("\n", 2)[0]),
           e);
     }
   }
