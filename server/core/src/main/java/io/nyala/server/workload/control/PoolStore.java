@@ -101,7 +101,7 @@ public final class PoolStore {
         new PoolDocument(definitions, storedRevision + 1, changedBy, audit.clock().millis());
     String text = JsonWriter.write(document.toJson());
     List<Object> change = List.of(definitions, storedRevision, changedBy);
-    if (!change.equals(auditedChange)) {
+    if (!requester.user().isEmpty() || !change.equals(auditedChange)) {
       audit.recordChange(requester, "revision " + document.revision() + " by " + changedBy, text);
       auditedChange = change;
     }
