@@ -38,6 +38,13 @@ record RemainingGrants(
   List<String> after(PrivilegeChange revoke) {
     List<String> warnings = new ArrayList<>();
     for (Grantee grantee : revoke.grantees()) {
+      if (grantee.kind() == Grantee.Kind.ROLE
+          && TagMatch.orEmpty(engine.policySet().roles().getRangerRoles()).stream()
+              .noneMatch(role -> role.getName().equals(grantee.name()))) {
+        warnings.add(
+            "The role " + grantee.name() + " does not exist. Check the name with SHOW ACCESS");
+        continue;
+      }
       Predicate<RangerPolicyItem> includesGrantee = itemsOf(grantee, revoke.isOwner());
       revoke
           .accessTypesByObject()

@@ -170,6 +170,13 @@ final class AccessStatementsTest {
     lab.assertFails("root", "drop role readers", "role readers is still used");
     lab.run("root", "revoke role readers from user ian");
     assertThat(lab.mayRead("ian", "card")).isFalse();
+    String misspelt = "revoke all on table sales.orders from role raeders";
+    if (withRanger) {
+      lab.assertFails("root", misspelt, "Error revoking privileges");
+    } else {
+      lab.run("root", misspelt);
+      assertThat(lab.warnings).singleElement().asString().contains("raeders does not exist");
+    }
     lab.run("root", "revoke all on table sales.orders from role readers");
     lab.run("root", "drop role readers");
     assertThat(lab.run("root", "show roles")).doesNotContain("readers");
