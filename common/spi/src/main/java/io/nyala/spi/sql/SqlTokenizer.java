@@ -261,6 +261,17 @@ public final class SqlTokenizer {
   private boolean isMarkBetweenBlanks(int markEnd) {
     return markEnd < text.length()
         && Character.isWhitespace(text.charAt(markEnd))
-        && Character.isWhitespace(text.charAt(markEnd - 3));
+        && Character.isWhitespace(text.charAt(markEnd - 3))
+        && !endsInString(text.substring(start, markEnd));
+  }
+
+  /** A quote directly after a letter or digit counts as an apostrophe. */
+  private static boolean endsInString(String comment) {
+    SqlTokenizer tokens = new SqlTokenizer(comment, true, 0);
+    while (!tokens.isAtEnd() && tokens.end() < comment.length()) {
+      tokens.advance();
+    }
+    return tokens.kind == Kind.STRING
+        && !Character.isLetterOrDigit(comment.charAt(tokens.start - 1));
   }
 }

@@ -131,6 +131,7 @@ class CommentsEverywhereTest {
               "set a=/d=*/b",
               "SET a='/d=*/e=*/'",
               "set a=0 */5",
+              "set a='b */ c'",
               "set a=/d=*/select 1",
               "reset a*/b",
               "add jar /v*/a.jar",
@@ -153,6 +154,7 @@ class CommentsEverywhereTest {
     for (String statement :
         List.of(
             "LAND FROM s AS INSERT INTO t SELECT '/d=*/b' FROM s",
+            "land from s as insert into t select 'a */ b' from s",
             "land /* c */ from s as insert into t select 1 from s -- /d=*/b",
             "fill partitions every day from '2026-01-01' as insert overwrite table t select '*/5'",
             "create row filter on table t to public using (a = '/d=*/b')")) {
@@ -171,6 +173,7 @@ class CommentsEverywhereTest {
     for (String text :
         List.of(
             "/* /* c */ set a=1; */ reset b",
+            "/* /* c */ set a='1'; isn't needed */ reset b",
             "/*/* c */ add more*/reset b",
             "reset /* /* c */ set a*/ b")) {
       assertThat(parser.parse(text)).as(text).isEqualTo(parser.parse("reset b"));
