@@ -634,13 +634,70 @@
             <artifactId>maven-enforcer-plugin</artifactId>
             <executions>
               <execution>
-                <id>rules</id>
+                <id>versions</id>
+                <inherited>false</inherited>
                 <goals><goal>enforce</goal></goals>
                 <phase>validate</phase>
                 <configuration>
                   <rules>
                     <requireJavaVersion><version>[17,)</version></requireJavaVersion>
                     <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <!-- Checks all modules from here, before anything is compiled. -->
+            <inherited>false</inherited>
+            <configuration>
+              <ratchetFrom>${nyala.format.since}</ratchetFrom>
+              <java>
+                <includes>
+                  <include>*/src/*/java/**/*.java</include>
+                  <include>*/*/src/*/java/**/*.java</include>
+                  <include>tools/sandbox/*/src/*/java/**/*.java</include>
+                </includes>
+              </java>
+            </configuration>
+            <executions>
+              <execution><goals><goal>check</goal></goals><phase>validate</phase></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- In a clone, the formatter reads only the files that differ from the origin, whose CI has checked the others. -->
+      <id>clone</id>
+      <activation><file><exists>${basedir}/.git/refs/remotes/origin/HEAD</exists></file></activation>
+      <properties><nyala.format.since>origin/HEAD</nyala.format.since></properties>
+    </profile>
+    <profile>
+      <!-- -Plint, as in CI: the class path rules, Checkstyle, javac's warnings and Error Prone fail the build, and the
+           formatter reads all files.
+           The profile also activates itself for a module whose tests have run before, which Maven compiles again only after a change.
+           Newer compilers know more warnings than these rules were made for. -->
+      <id>lint</id>
+      <activation>
+        <jdk>17</jdk>
+        <property><name>!fast</name></property>
+        <file><exists>${basedir}/target/surefire-reports</exists></file>
+      </activation>
+      <properties><nyala.format.since>NONE</nyala.format.since></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>rules</id>
+                <goals><goal>enforce</goal></goals>
+                <phase>validate</phase>
+                <configuration>
+                  <rules>
                     <dependencyConvergence/>
                     <bannedDependencies>
                       <message>One logging binding only, and never hadoop-common beside hadoop-client-api.</message>
@@ -680,47 +737,6 @@
               </execution>
             </executions>
           </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <!-- Checks all modules from here, before anything is compiled. -->
-            <inherited>false</inherited>
-            <configuration>
-              <ratchetFrom>${nyala.format.since}</ratchetFrom>
-              <java>
-                <includes>
-                  <include>*/src/*/java/**/*.java</include>
-                  <include>*/*/src/*/java/**/*.java</include>
-                  <include>tools/sandbox/*/src/*/java/**/*.java</include>
-                </includes>
-              </java>
-            </configuration>
-            <executions>
-              <execution><goals><goal>check</goal></goals><phase>validate</phase></execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- In a clone, the formatter reads only the files that differ from the origin, whose CI has checked the others. -->
-      <id>clone</id>
-      <activation><file><exists>${basedir}/.git/refs/remotes/origin/HEAD</exists></file></activation>
-      <properties><nyala.format.since>origin/HEAD</nyala.format.since></properties>
-    </profile>
-    <profile>
-      <!-- -Plint, as in CI: Checkstyle, javac's warnings and Error Prone fail the build, and the formatter reads all files. The profile
-           also activates itself for a module whose tests have run before, which Maven compiles again only after a change.
-           Newer compilers know more warnings than these rules were made for. -->
-      <id>lint</id>
-      <activation>
-        <jdk>17</jdk>
-        <property><name>!fast</name></property>
-        <file><exists>${basedir}/target/surefire-reports</exists></file>
-      </activation>
-      <properties><nyala.format.since>NONE</nyala.format.since></properties>
-      <build>
-        <plugins>
           <plugin>
             <artifactId>maven-checkstyle-plugin</artifactId>
             <executions>
