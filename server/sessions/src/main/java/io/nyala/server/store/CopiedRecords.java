@@ -31,16 +31,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a copy of records in HDFS, and puts them back when ZooKeeper has lost its data. It serves
  * records whose absence would lift a restriction. A marker beside them tells that the store is
- * complete. Without the marker, all requests fail until the copies are back. Thread-safe.
+ * complete. Without the marker, all requests fail until an administrator has confirmed the copies,
+ * and they are back. Thread-safe.
  *
  * <p>A write succeeds only with its copy. It tries HDFS first, so a lasting refusal changes
  * nothing. Only this object's threads call HDFS, so no caller waits for the end of an outage.
  */
 public final class CopiedRecords implements VersionedRecords, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CopiedRecords.class);
+  private static final String OUTDATED = "The copy of the record {} may be outdated: {}";
   private static final String MARKER = "complete";
 
-  /** Vanishes if ZooKeeper loses its data again during a restoration. */
+  /** Names this life of the store. It also reveals a second loss during a restoration. */
   private static final String WITNESS = "begun";
 
   private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -178,6 +180,10 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
     byte[] id = UUID.randomUUID().toString().getBytes(UTF_8);
     boolean unused = store.create(WITNESS, id);
     byte[] witness = contentOf(store.read(WITNESS));
+    if (witness.length == 0) {
+      return false;
+    }
+    files.follow(new String(witness, UTF_8));
     files.forEach(
         (name, content) -> {
           if (store.read(MARKER).isEmpty() && store.create(name, content)) {
@@ -188,9 +194,7 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
     if (store.read(MARKER).isEmpty()) {
       putBackUncopied(id);
     }
-    return witness.length > 0
-        && Arrays.equals(witness, contentOf(store.read(WITNESS)))
-        && store.create(MARKER, id);
+    return Arrays.equals(witness, contentOf(store.read(WITNESS))) && store.create(MARKER, id);
   }
 
   private void await(Supplier<Future<?>> task, LongSupplier nanos) {
@@ -227,17 +231,19 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
       pending.add(name); // A write that has failed may have taken effect.
     }
     try {
-      if (!isBehind) {
+      if (isBehind) {
+        LOG.warn(OUTDATED, name, "earlier copies are still waiting");
+      } else {
         await(
             () -> threads.submit(() -> copy(name)),
             () -> requiresCopies ? COPY_WAIT_NANOS : WAIT_NANOS);
       }
     } catch (StoreUnavailableException e) {
+      LOG.warn(OUTDATED, name, e.getMessage());
       if (requiresCopies) {
         throw e;
       }
       isBehind = true;
-      LOG.warn("{}", e.getMessage());
     }
     return isWritten;
   }
@@ -261,6 +267,7 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
       uncopied.remove(name, remembered);
       return true;
     } catch (IOException | RuntimeException e) {
+      LOG.warn(OUTDATED, name, e.getClass().getSimpleName());
       pending.add(name);
       throw e;
     }

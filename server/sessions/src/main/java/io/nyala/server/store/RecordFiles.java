@@ -56,11 +56,15 @@ public record RecordFiles(FileSystem fileSystem, Path directory) {
     }
   }
 
-  private Path newTemporaryFile() throws IOException {
+  private void createDirectory() throws IOException {
     if (!fileSystem.exists(directory)) {
       fileSystem.mkdirs(directory.getParent());
       fileSystem.mkdirs(directory, new FsPermission("700"));
     }
+  }
+
+  private Path newTemporaryFile() throws IOException {
+    createDirectory();
     return new Path(directory, "_" + UUID.randomUUID());
   }
 
@@ -90,6 +94,25 @@ public record RecordFiles(FileSystem fileSystem, Path directory) {
     } catch (IOException e) {
       fileSystem.delete(temporary, false);
       throw e;
+    }
+  }
+
+  /**
+   * Notes which life of the store the copies follow. Another life cannot tell whether they have the
+   * last changes, so it takes them over only after an administrator has deleted the note.
+   */
+  void follow(String life) throws IOException {
+    Path source = new Path(directory, "source");
+    Path note = new Path(source, life);
+    if (!fileSystem.exists(source)) {
+      createDirectory();
+      if (!fileSystem.mkdirs(note)) {
+        throw new IOException("Cannot create " + note);
+      }
+    } else if (!fileSystem.exists(note)) {
+      throw new IOException(
+          "ZooKeeper has lost its data, and the copy can lack the last changes. An administrator"
+              + " must check and confirm it; see docs/operate/availability.md#zookeeper");
     }
   }
 

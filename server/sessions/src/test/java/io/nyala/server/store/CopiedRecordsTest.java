@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.engine.testing.InMemoryRecords;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.fs.FilterFileSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +37,21 @@ final class CopiedRecordsTest {
         "tables");
   }
 
+  private void confirm() {
+    FileUtil.fullyDelete(directory.resolve("copies/source").toFile());
+  }
+
   private void loseData() {
+    loseDataUnnoticed();
+    confirm();
+  }
+
+  private Path refuseCopies() throws IOException {
+    FileUtil.fullyDelete(directory.resolve("copies").toFile());
+    return Files.createFile(directory.resolve("copies"));
+  }
+
+  private void loseDataUnnoticed() {
     zooKeeper.namesBelow("").forEach(name -> zooKeeper.connect().delete(name, -1));
     assertThat(zooKeeper.namesBelow("")).isEmpty();
   }
@@ -80,7 +97,7 @@ final class CopiedRecordsTest {
   void aRefusedCopyRefusesTheWrite() throws IOException {
     try (CopiedRecords records = open()) {
       records.catchUp();
-      Files.createFile(directory.resolve("copies"));
+      refuseCopies();
       assertThatThrownBy(() -> records.create(NAME, bytes("lost")))
           .hasMessageContaining("Cannot use the copy");
       assertThat(records.read(NAME)).isEmpty();
@@ -103,8 +120,9 @@ final class CopiedRecordsTest {
     try (CopiedRecords records = open().toleratingOutages();
         CopiedRecords other = open()) {
       records.catchUp();
-      Files.createFile(directory.resolve("copies"));
+      Path obstacle = refuseCopies();
       records.create(NAME, bytes("remembered"));
+      Files.delete(obstacle);
       loseData();
       other.list("tables");
       records.catchUp();
@@ -116,7 +134,7 @@ final class CopiedRecordsTest {
   void aRefusedCopyFollowsLater() throws IOException {
     try (CopiedRecords records = open().toleratingOutages()) {
       records.catchUp();
-      Path obstacle = Files.createFile(directory.resolve("copies"));
+      Path obstacle = refuseCopies();
       assertThat(records.create(NAME, bytes("late"))).isTrue();
       Files.delete(obstacle);
       records.catchUp();
@@ -129,7 +147,7 @@ final class CopiedRecordsTest {
   void aDamagedCopyDoesNotCountAsNoRecord() throws IOException {
     try (CopiedRecords records = open()) {
       records.create(NAME, bytes("content"));
-      Path file = directory.resolve("copies").toFile().listFiles()[0].toPath();
+      Path file = directory.resolve("copies").toFile().listFiles(File::isFile)[0].toPath();
       byte[] whole = Files.readAllBytes(file);
       Files.write(file, Arrays.copyOf(whole, whole.length - 1));
       loseData();
@@ -171,6 +189,37 @@ final class CopiedRecordsTest {
     try (CopiedRecords records = open(losing)) {
       assertThatThrownBy(() -> records.list("tables")).hasMessageContaining("lost its data");
       assertThat(records.list("tables")).hasSize(2);
+    }
+  }
+
+  @Test
+  void eachLossNeedsAConfirmationEvenWithoutAnyCopy() throws IOException {
+    try (CopiedRecords running = open().toleratingOutages();
+        CopiedRecords started = open()) {
+      assertThat(running.list("tables")).isEmpty();
+      for (int loss = 0; loss < 2; loss++) {
+        loseDataUnnoticed();
+        started.catchUp();
+        for (CopiedRecords records : List.of(running, started)) {
+          assertThatThrownBy(() -> records.read(NAME)).hasMessageContaining("confirm");
+          assertThatThrownBy(() -> records.list("tables")).hasMessageContaining("confirm");
+          assertThatThrownBy(() -> records.create(NAME, bytes("new")))
+              .hasMessageContaining("confirm");
+        }
+        confirm();
+        assertThat(started.list("tables")).hasSize(loss);
+        assertThat(running.create("tables/" + loss, bytes("kept"))).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void nothingIsStoredWhileALossWouldGoUnnoticed() throws IOException {
+    refuseCopies();
+    try (CopiedRecords records = open().toleratingOutages()) {
+      assertThatThrownBy(() -> records.create(NAME, bytes("first")))
+          .hasMessageContaining("Cannot use the copy");
+      assertThat(zooKeeper.namesBelow("tables")).isEmpty();
     }
   }
 }

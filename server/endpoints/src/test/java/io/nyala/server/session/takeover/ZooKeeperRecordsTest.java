@@ -138,6 +138,7 @@ final class ZooKeeperRecordsTest {
       int port = zooKeeper.port();
       zooKeeper.stop();
       Files.move(directory.resolve("version-2"), directory.resolve("lost"));
+      Files.move(directory.resolve("copies/source"), directory.resolve("confirmed"));
       zooKeeper.start(port);
       awaitThat(() -> answers(records));
       assertThat(records.read("a/b").orElseThrow().content()).isEqualTo(bytes("kept"));
