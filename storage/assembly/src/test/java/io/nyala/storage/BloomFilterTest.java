@@ -49,6 +49,7 @@ import org.apache.parquet.format.ColumnMetaData;
 import org.apache.parquet.format.FileMetaData;
 import org.apache.parquet.format.RowGroup;
 import org.apache.parquet.format.Util;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -158,6 +159,7 @@ class BloomFilterTest {
   }
 
   @Test
+  @Tag("ci")
   void ofOrc() throws IOException {
     assertSpares(
         StorageFormats.orc(Map.of()),
@@ -167,6 +169,7 @@ class BloomFilterTest {
 
   /** Without dictionaries, which would tell the same. */
   @Test
+  @Tag("ci")
   void ofParquet() throws IOException {
     assertSpares(
         StorageFormats.parquet(Map.of()),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.spi.workload.ProcessorShares.PoolUsage;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the classification of pools with a fake clock. */
@@ -194,6 +195,7 @@ final class ProcessorSharesTest {
   }
 
   @Test
+  @Tag("ci")
   void idlePoolsAreForgotten() {
     for (int i = 0; i < 1000; i++) {
       shares.endTask(start("user " + i, 1));

@@ -246,6 +246,7 @@ final class NettyRpcTest {
   }
 
   @Test
+  @Tag("ci")
   void manyCallsBeyondTheServersLimitAllFinish() throws Exception {
     try (RpcClient client = client()) {
       List<CompletableFuture<ByteBuffer>> calls = new ArrayList<>();

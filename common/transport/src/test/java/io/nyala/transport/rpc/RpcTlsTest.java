@@ -196,6 +196,7 @@ final class RpcTlsTest {
   }
 
   @Test
+  @Tag("ci")
   void sidesThatDisagreeOnTlsSayWhatToChange() throws Exception {
     try (NettyRpcServer secure = server(tls(), "127.0.0.1");
         NettyRpcServer plain = server(Optional.empty(), "127.0.0.1")) {
@@ -284,6 +285,7 @@ final class RpcTlsTest {
   }
 
   @Test
+  @Tag("ci")
   void aPortNeedsACertificateAndCallersDoNot() {
     SiteConfiguration named =
         new SiteConfiguration(Map.of("nyala.tls.listeners", "thrift, internal"));

@@ -48,6 +48,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -332,6 +333,7 @@ final class DistributedQueryTest {
   }
 
   @Test
+  @Tag("ci")
   void whatDoesNotFitIntoMemorySpills() throws Exception {
     try (TestCluster cluster = new TestCluster(1, 1024, 4 << 20, FaultPoints.NONE)) {
       cluster.tables().put("db.t", TYPES, rows(200_000), 4);

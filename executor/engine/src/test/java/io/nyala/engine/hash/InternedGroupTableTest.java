@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the tables for long strings with a map, while they change their layout. */
@@ -98,6 +99,7 @@ final class InternedGroupTableTest {
 
   /** Among so many keys, some pairs share the 32 bits of the hash that the slots hold. */
   @Test
+  @Tag("ci")
   void keysWithEqualTagsKeepTheirOrder() {
     List<DataType> types = List.of(DataType.STRING);
     check(GroupTable.create(types), types, 250_000, true, i -> row(text(i)));

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Window functions over partitions that are larger than memory, against DuckDB. */
+@Tag("ci")
 final class StreamedPartitionTest {
   /** Five values, a number of its own for each row, a value with NULLs, one long partition. */
   private static final List<DataType> TYPES =
@@ -221,7 +222,6 @@ final class StreamedPartitionTest {
 
   /** Each value of the order key has more rows than fit. */
   @Test
-  @Tag("ci")
   void peersNeedNotFitIntoMemory() throws Exception {
     Map<String, WindowCall> calls = new LinkedHashMap<>();
     calls.put("rank() OVER ()", ranking("rank"));

@@ -28,6 +28,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -224,6 +225,7 @@ final class QueryScheduleTest {
   /** The data lies on all hosts, on one rack, or in an object store. */
   @ParameterizedTest
   @CsvSource({"200, 0.95, 15", "40, 0.2, 60", "0, 0, 70"})
+  @Tag("ci")
   void splitsAreAssignedEvenlyWithoutComparingAllExecutors(
       int dataHosts, double localShare, int comparisonsPerSplit) {
     List<Split> splits = splits(60_000, 64 * MIB, dataHosts);

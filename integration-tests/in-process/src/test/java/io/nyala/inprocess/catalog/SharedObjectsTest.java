@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Alice may only read the table t, so no object of hers changes what Audrey gets from it. Both may
  * read the materialized view m, and Alice may create and alter it.
  */
+@Tag("ci")
 final class SharedObjectsTest {
   private static final TableName VIEW = new TableName("default", "m");
   private static final String SUM = "select sum(v) s from t";

@@ -39,12 +39,14 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reads the tables that Spark has written, and copies of them whose logs the tests change. */
+@Tag("ci")
 final class DeltaTablesTest {
   private static final String VECTOR =
       "\"storageType\":\"u\",\"pathOrInlineDv\":\"[^\"]*\",\"offset\":1";

@@ -47,6 +47,7 @@ class DeepStatementsTest {
         "not |a = 1|",
         "(a = 8 or (a < 5 and |a = 1|))"
       })
+  @Tag("ci")
   void expressions(String open, String inside, String close) throws Exception {
     String after = close == null ? "" : close;
     int levels = open.startsWith("(a") ? 200 : 450;

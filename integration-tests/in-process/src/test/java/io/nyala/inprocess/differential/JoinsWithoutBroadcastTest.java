@@ -124,6 +124,7 @@ final class JoinsWithoutBroadcastTest {
         "select l.id from $l l where exists (select 1 from $r r where l.a between r.c and r.a)",
         "select l.id from $l l where not exists (select 1 from $r r where l.c > r.a)",
       })
+  @Tag("ci")
   void joinsGiveTheSameRows(String sql) throws Exception {
     assertSameRows(sql, sql);
   }

@@ -77,6 +77,7 @@ final class SparkFixturesTest {
   }
 
   @Test
+  @Tag("ci")
   void tablesAndViewsGiveTheRowsOfSpark() {
     assertSoftly(
         softly ->

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commits of plain tables whose renames the file system refuses, and the trash of overwrites. */
+@Tag("ci")
 final class RefusedCommitTest {
   private static final String OVERWRITE =
       "insert overwrite table t values (10, 1), (20, 2), (30, 3)";
@@ -333,7 +334,6 @@ final class RefusedCommitTest {
   }
 
   @Test
-  @Tag("ci")
   void nobodyReadsRowsThatCanStillBeAborted() throws IOException {
     run("create external table whole (i int) location '" + table + "'");
     String id = interrupt("insert overwrite table t values (10, 1)", "before-deletes");

@@ -216,6 +216,7 @@ final class FlightSqlTest {
   }
 
   @Test
+  @Tag("ci")
   void errorsKeepTheirMessageAndState() {
     Caller alice = new Caller("alice");
     assertFails(

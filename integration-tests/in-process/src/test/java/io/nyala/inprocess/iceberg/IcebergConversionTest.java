@@ -27,6 +27,7 @@ import org.apache.parquet.hadoop.example.ExampleParquetWriter;
 import org.apache.parquet.io.LocalOutputFile;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.MessageTypeParser;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +77,7 @@ final class IcebergConversionTest {
     "float, double, stores the field v as float",
     "'decimal(5,1)', 'decimal(9,2)', stores the field v as decimal"
   })
+  @Tag("ci")
   void filesMustHaveATypeThatIcebergWidens(String stored, String declared, String expectedError) {
     for (String format : List.of("orc", "parquet")) {
       String table = createPlain("v " + stored, format);

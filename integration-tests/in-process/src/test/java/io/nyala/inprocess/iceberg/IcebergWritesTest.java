@@ -351,6 +351,7 @@ final class IcebergWritesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"1", "2", "3"})
+  @Tag("ci")
   void optimizeMergesFilesAndAppliesDeletes(String formatVersion) {
     String table = SQL.create("id int, p int", "", "'format-version'='" + formatVersion + "'");
     SQL.run("insert into " + table + " values (1, 0), (2, 1), (3, 1)");

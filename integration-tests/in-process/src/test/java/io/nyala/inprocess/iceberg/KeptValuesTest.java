@@ -125,6 +125,7 @@ final class KeptValuesTest {
     "double, <= '-0.0'",
     "float, > 0.1"
   })
+  @Tag("ci")
   void dropPartitionRemovesTheRowsThatAQuerySelects(String type, String condition) {
     String table = SQL.create("s string, d " + type, "d", "");
     for (String values : List.of("'-0.0', '-1', 'NaN'", "'0.0', '0.1', 'none'")) {

@@ -166,6 +166,7 @@ final class QueryProfilesTest {
   }
 
   @Test
+  @Tag("ci")
   void spillIsReported() {
     ProfileDocument profile =
         new ProfiledSession(driver, TestAccessControl.ADMIN)
@@ -187,6 +188,7 @@ final class QueryProfilesTest {
   }
 
   @Test
+  @Tag("ci")
   void smallFilesInAThousandPartitionsAreNotWorthAMerge() throws IOException {
     admin.run("create table slices (id int, word string) partitioned by (p int)");
     for (int p = 0; p < 1_000; p++) {

@@ -125,6 +125,7 @@ final class BucketPruningTest {
           xy | (x, y) in ((1, 2), (3, 0))
           xy | x is null and y between 0 and 1 or x = '4' and y = 3
           """)
+  @Tag("ci")
   void onlyTheMatchingBucketsAreOpened(String key, String condition) {
     Buckets buckets = checkAnswer("by_" + key, condition);
 

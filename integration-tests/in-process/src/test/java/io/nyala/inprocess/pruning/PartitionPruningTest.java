@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +103,7 @@ final class PartitionPruningTest {
         "(dt = 'junk' and x in (select h from copy)) or month(dt) = 2; 34",
         "reverse(dt) = 'none'; \"\""
       })
+  @Tag("ci")
   void conditionsPrune(String condition, String days) {
     String sql = "select * from $t where " + condition;
     for (String table : TABLES) {

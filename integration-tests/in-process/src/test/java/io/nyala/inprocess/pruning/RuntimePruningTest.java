@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Joins and subqueries select partitions before they are listed. A copy without partitions gives
  * the right answer. In queries, {@code $t} stands for each kind of table.
  */
+@Tag("ci")
 final class RuntimePruningTest {
   private static final List<String> KINDS = List.of("plain", "acid", "ice");
   private static final List<String> DAYS =
@@ -180,7 +181,6 @@ final class RuntimePruningTest {
           01234 | (select dt, rank() over (order by dt, x) x from $t) f join days d on f.dt = d.day
           01234 | $t f join days d on f.dt = d.day where rand() + d.h < 5 or f.x is null
           """)
-  @Tag("ci")
   void readsOnlyThePartitionsThatCanMatch(String days, String from) {
     for (String table : KINDS) {
       Observed observed = observeRightAnswer("select count(*), sum(f.x) from " + from, table);
@@ -474,7 +474,6 @@ final class RuntimePruningTest {
   }
 
   @Test
-  @Tag("ci")
   void randomJoinsGiveTheAnswersOfTheCopy() {
     Random random = new Random(Long.getLong("nyala.pruning.seed", 1));
     for (int i = 0; i < 30 * Integer.getInteger("nyala.pruning.rounds", 1); i++) {

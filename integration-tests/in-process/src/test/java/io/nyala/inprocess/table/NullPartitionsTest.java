@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -143,6 +144,7 @@ final class NullPartitionsTest {
     "date, 2026-01-02",
     "boolean, true"
   })
+  @Tag("ci")
   void changesOfRowsTellNullFromValues(String type, String value) {
     String name = create("transactional table", type, value);
     admin.run(

@@ -19,12 +19,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Source files and new partitions follow the outcome of their transaction. */
+@Tag("ci")
 final class TransactionalRecoveryTest {
   @RegisterExtension static final IcebergServer SQL = new IcebergServer(LocalServer::withLocks);
 

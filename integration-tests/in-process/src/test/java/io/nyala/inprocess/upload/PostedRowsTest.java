@@ -54,6 +54,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -540,6 +541,7 @@ final class PostedRowsTest {
   }
 
   @Test
+  @Tag("ci")
   void readsAllOfGzipAndLimitsItsContent() {
     sql("create table zipped (a int)");
     String[] encoding = {"Content-Encoding", "gzip"};

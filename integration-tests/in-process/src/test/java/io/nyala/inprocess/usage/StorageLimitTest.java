@@ -33,10 +33,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each test has a tenant of its own, whose database is the current one. */
+@Tag("ci")
 final class StorageLimitTest {
   private static final long NO_LIMIT = Long.MAX_VALUE / 2;
 

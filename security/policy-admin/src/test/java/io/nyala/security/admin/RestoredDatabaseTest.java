@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A policy database is restored from a backup, and reaches a known version by other changes. */
+@Tag("ci")
 class RestoredDatabaseTest {
   private static final String API = "/service/public/v2/api";
 

@@ -59,6 +59,7 @@ import org.apache.thrift.transport.TIOStreamTransport;
 import org.apache.thrift.transport.TMemoryInputTransport;
 import org.apache.thrift.transport.TTransportException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -244,6 +245,7 @@ final class BusyClientsTest {
   }
 
   @Test
+  @Tag("ci")
   void aFetchThatWaitsForRowsHoldsNoThread() throws Exception {
     SaslFrameServer port = port(100);
     Client reader = new Client(port, "alice");

@@ -217,6 +217,7 @@ final class JdbcClientsTest {
   }
 
   @Test
+  @Tag("ci")
   void anUnknownDatabaseInTheUrlFailsTheConnection() throws Exception {
     String output =
         client.run(

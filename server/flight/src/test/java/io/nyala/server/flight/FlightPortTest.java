@@ -151,6 +151,7 @@ class FlightPortTest {
   }
 
   @Test
+  @Tag("ci")
   void stalledResultsTakeOnlyTheShareOfTheirUser() throws Exception {
     start();
     RawFlightClient stalled = raw();

@@ -50,11 +50,13 @@ import org.apache.hadoop.hive.ql.exec.vector.VectorizedRowBatch;
 import org.apache.orc.OrcFile;
 import org.apache.orc.TypeDescription;
 import org.apache.orc.Writer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("ci")
 class LibraryOrcReaderTest {
   private static final StorageFormat ORC = FileFormat.ORC.toStorageFormat(Map.of());
   private static final DataType.DecimalType MONEY = new DataType.DecimalType(12, 2);

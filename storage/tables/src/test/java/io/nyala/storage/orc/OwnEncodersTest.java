@@ -200,6 +200,7 @@ class OwnEncodersTest {
   }
 
   @Test
+  @Tag("ci")
   void aFlushFreesMemoryUnlessTheStripeIsTiny() throws IOException {
     Path file = directory.resolve("flushed.orc");
     List<List<Object>> rows = randomRows(new Random(1));

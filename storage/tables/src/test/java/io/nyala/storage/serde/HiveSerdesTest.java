@@ -116,6 +116,7 @@ class HiveSerdesTest {
 
   @ParameterizedTest
   @MethodSource("filesToWrite")
+  @Tag("ci")
   void readsWhatItWrites(String name) throws IOException {
     Path file = written(name, Path.of(System.getProperty("nyala.serdes.output", "" + directory)));
     List<Column> columns = columnsOf(name);

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class LineSerdesTest {
   }
 
   @Test
+  @Tag("ci")
   void groupsConvertAsInHive() throws IOException {
     SoftAssertions softly = new SoftAssertions();
     for (String line : Files.readAllLines(RESOURCES.resolve("regex.tsv"))) {

@@ -32,9 +32,11 @@ import java.util.stream.Stream;
 import org.duckdb.DuckDBConnection;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two databases of DuckDB stand for the servers. They have the same rows in opposite orders. */
+@Tag("ci")
 class QueryComparerTest {
   private static DuckDBConnection old;
   private static DuckDBConnection nyala;

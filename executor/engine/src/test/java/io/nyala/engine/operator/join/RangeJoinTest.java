@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Joins on comparisons, of random rows with NULLs and ties, against DuckDB. */
+@Tag("ci")
 final class RangeJoinTest {
   private static final List<DataType> TYPES =
       List.of(
@@ -154,7 +155,6 @@ final class RangeJoinTest {
 
   @ParameterizedTest
   @EnumSource(value = JoinKind.class, mode = EnumSource.Mode.EXCLUDE, names = "LEFT_MARK")
-  @Tag("ci")
   void agreesWithDuckDb(JoinKind kind) throws Exception {
     for (Condition condition : conditions().toList()) {
       Join join = join(kind, condition.terms());

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -572,6 +573,7 @@ class StatementParserTest {
   }
 
   @Test
+  @Tag("ci")
   void boundsDepthAndLength() {
     for (String text :
         List.of(

@@ -45,6 +45,7 @@ import org.apache.arrow.vector.ipc.ArrowStreamWriter;
 import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class ArrowResultEncoderTest {
@@ -58,6 +59,7 @@ final class ArrowResultEncoderTest {
   }
 
   @Test
+  @Tag("ci")
   void randomValuesArriveAndNothingElseInfluencesTheBytes() throws IOException {
     for (int seed = 0; seed < SEEDS; seed++) {
       RandomColumns source = new RandomColumns(new Random(seed));
