@@ -149,10 +149,14 @@ public final class CodePageChooser {
             .filter(other -> other.page != best.page && !isClearlyWorse(other, best))
             .toList();
     Optional<String> utf8Word = findUtf8Word(best.page);
-    if (mayGuess
-        && utf8Word.isEmpty()
-        && isPlausible(best)
-        && isPreferredByDetector(best, rivals)) {
+    if (utf8Word.isPresent()) {
+      throw console.error(
+          problem
+              + ". The file seems to mix encodings, because "
+              + Printable.quoted(utf8Word.get())
+              + " is valid UTF-8. Convert the other lines to UTF-8. If the whole file has one encoding, give it with --encoding");
+    }
+    if (mayGuess && isPlausible(best) && isPreferredByDetector(best, rivals)) {
       console.note(
           "The file is not UTF-8 and is read as "
               + best.page.optionValue()
@@ -168,14 +172,7 @@ public final class CodePageChooser {
             .toList();
     int word = mostTellingWord(offered);
     return console.ask(
-        problem
-            + utf8Word
-                .map(
-                    text ->
-                        ". The file may mix encodings, because "
-                            + Printable.quoted(text)
-                            + " is valid UTF-8")
-                .orElse(""),
+        problem,
         offered.stream()
             .map(
                 reading ->

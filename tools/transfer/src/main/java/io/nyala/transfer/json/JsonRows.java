@@ -17,9 +17,11 @@ import io.nyala.transfer.read.InputFile;
 import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.read.ReadOptions.JsonLayout;
+import io.nyala.transfer.read.SkippedLines;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -55,6 +57,9 @@ public final class JsonRows implements CellTable {
 
   /** The names that the document gives to the cells of rows that are arrays. */
   private final List<String> arrayHeadings;
+
+  private SkippedLines skipped = new SkippedLines();
+  private long rowCount;
 
   /** Finds the rows. May ask the user. */
   public JsonRows(InputFile file, TransferFormat format, ReadOptions options) throws IOException {
@@ -100,7 +105,7 @@ public final class JsonRows implements CellTable {
   public CellGrid asGrid() {
     return new CellGrid() {
       @Override
-      public void read(Predicate<RawRow> visitor) throws IOException {
+      public long read(Predicate<RawRow> visitor) throws IOException {
         long[] count = {0};
         try {
           readAll(
@@ -110,8 +115,9 @@ public final class JsonRows implements CellTable {
                   throw new CancellationException();
                 }
               });
+          return count[0];
         } catch (CancellationException e) {
-          // The visitor needs no more rows.
+          return -1;
         }
       }
 
@@ -129,13 +135,28 @@ public final class JsonRows implements CellTable {
 
   @Override
   public void read(Consumer<RawRow> visitor) throws IOException {
+    skipped = new SkippedLines();
+    rowCount = 0;
     readAll(
         row -> {
-          if (!options.skippedLines.contains(row.line())) {
+          if (options.skippedLines.contains(row.line())) {
+            skipped.add(row, SkippedLines.BY_OPTION);
+          } else {
             requireWidthOfHeadings(row);
             visitor.accept(row);
+            rowCount++;
           }
         });
+  }
+
+  @Override
+  public void printAccount() {
+    String all = Printable.countWithNoun(rowCount + skipped.count(), "record");
+
+    console.note(
+        String.format(
+            Locale.ROOT, "Read %s: %,d as rows, %,d skipped", all, rowCount, skipped.count()));
+    skipped.print(console);
   }
 
   private void requireWidthOfHeadings(RawRow row) {

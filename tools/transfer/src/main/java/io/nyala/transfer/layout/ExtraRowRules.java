@@ -34,13 +34,15 @@ final class ExtraRowRules {
    * @param above the titles and the rows of the header
    * @param header the rows of the header; empty if there is none
    * @param hasFixedFieldCount whether a row with fewer fields than the others cannot be data
+   * @param isExport whether the file has the form of an export, which holds one table
    */
   record Table(
       List<RowShape> above,
       List<RowShape> header,
       ColumnShapes shapes,
       boolean isCsv,
-      boolean hasFixedFieldCount) {}
+      boolean hasFixedFieldCount,
+      boolean isExport) {}
 
   /**
    * A further table below the first.
@@ -79,6 +81,7 @@ final class ExtraRowRules {
   /** Whether that row alone shows that it is a header. Otherwise the next row must differ too. */
   private boolean isHeaderClear;
 
+  private @Nullable RawRow lastDataRow;
   private long lineOfLastTitle;
   private long dataRowCount;
   private boolean followsRule;
@@ -88,7 +91,7 @@ final class ExtraRowRules {
     this.keptLines = keptLines;
     this.table = table;
     this.shapes = table.shapes();
-    this.totals = new TotalFinder(shapes, table.isCsv(), sumsAllRows);
+    this.totals = new TotalFinder(table, sumsAllRows);
     this.width =
         Math.max(
             (int) shapes.mainColumns().count(),
@@ -127,7 +130,9 @@ final class ExtraRowRules {
 
   /** Takes the next row. Returns whether more rows are needed. */
   boolean add(RawRow row) {
-    findNextTable(row);
+    if (!table.isExport()) {
+      findNextTable(row);
+    }
     if (nextTables.isEmpty()) {
       held.add(row);
       if (held.size() > MAX_FOOTER_ROWS) {
@@ -244,6 +249,7 @@ final class ExtraRowRules {
     } else {
       totals.addOrdinary(row);
     }
+    lastDataRow = row;
     dataRowCount++;
   }
 
@@ -275,6 +281,10 @@ final class ExtraRowRules {
     RowShape row = new RowShape(raw);
     ExtraRow repeated = findRepeatedHeader(row);
     if (repeated != null) {
+      // With --ragged-rows, the title above this header has passed as a short row.
+      if (width > 1 && lastDataRow != null && lastDataRow.cells().size() == 1) {
+        collect(new ExtraRow(lastDataRow, Role.NOTE, false));
+      }
       return repeated;
     }
     if (width > 1 && titleTexts.contains(textsOf(row))) {
@@ -292,7 +302,7 @@ final class ExtraRowRules {
             || (isAmongValues
                 && (shapes.mainColumns().noneMatch(column -> column < row.firstColumn())
                     || LayoutWords.isSentence(row.firstText())))
-            || (isSetOff(raw) && LayoutWords.beginsNote(row.firstText())))) {
+            || isSetOff(raw))) {
       return new ExtraRow(raw, Role.NOTE, row.firstText().startsWith("# "));
     }
     if (row.firstText().startsWith("# ") && isAmongValues) {
@@ -340,7 +350,12 @@ final class ExtraRowRules {
       footer--;
     }
     for (int i = 0; i < footer; i++) {
-      examineInnerRow(last.get(i).raw, i == footer - 1);
+      // A total and an average may end a table in either order.
+      boolean isSummary =
+          i == footer - 2
+              && last.subList(i, footer).stream()
+                  .anyMatch(row -> LayoutWords.mentionsAverage(row.firstText()));
+      examineInnerRow(last.get(i).raw, i == footer - 1 || isSummary);
     }
     boolean isBelowData = false;
     for (RowShape row : last.subList(footer, last.size())) {

@@ -8,6 +8,7 @@ import io.nyala.transfer.read.RawRow;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -75,16 +76,17 @@ record GridColumns(CellGrid grid, int first, int end) implements CellGrid {
   }
 
   @Override
-  public void read(Predicate<RawRow> visitor) throws IOException {
+  public long read(Predicate<RawRow> visitor) throws IOException {
     boolean[] followsBlank = {false};
-    grid.read(
+    return grid.read(
         row -> {
           int size = row.cells().size();
           RawRow part =
               new RawRow(
                   row.line(),
                   row.cells().subList(Math.min(first, size), Math.min(end, size)),
-                  followsBlank[0] || row.followsBlankRow());
+                  followsBlank[0] || row.followsBlankRow(),
+                  row.lineCount());
           followsBlank[0] = part.usedWidth() == 0;
           return followsBlank[0] || visitor.test(part);
         });
@@ -93,6 +95,16 @@ record GridColumns(CellGrid grid, int first, int end) implements CellGrid {
   @Override
   public boolean hasFixedFieldCount() {
     return grid.hasFixedFieldCount();
+  }
+
+  @Override
+  public boolean declaresSeparator() {
+    return grid.declaresSeparator();
+  }
+
+  @Override
+  public boolean judgeQuotesBy(IntPredicate isLineOfTable) {
+    return grid.judgeQuotesBy(isLineOfTable);
   }
 
   @Override

@@ -11,13 +11,16 @@ import io.nyala.transfer.read.CellTable;
 import io.nyala.transfer.read.LayoutOptions.LineRange;
 import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.read.ReadOptions;
+import io.nyala.transfer.read.SkippedLines;
 import io.nyala.transfer.value.Cell;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -30,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class GridTable implements CellTable {
   private static final int SAMPLE_ROWS = 150;
   private static final int MAX_COMMENT_ROWS = 10_000;
-  private static final int MAX_NAMED_TITLES = 20;
+  private static final int MAX_TITLES = 20;
 
   private CellGrid grid;
   private final ReadOptions options;
@@ -43,8 +46,10 @@ public final class GridTable implements CellTable {
   private List<RowShape> header = List.of();
   private List<String> headings = List.of();
 
-  /** The lines below the header that are not data, in ascending order. */
-  private long[] extraLines = {};
+  /** The rows below the header that are not data, by line. */
+  private Map<Long, ExtraRow.Role> extraLines = Map.of();
+
+  private @Nullable LineAccount account;
 
   /** Gets the rows below the header during the first pass; null afterwards. */
   private @Nullable Consumer<RawRow> earlyVisitor;
@@ -82,6 +87,9 @@ public final class GridTable implements CellTable {
       isSettled = findHeader() && findColumns() && findExtraRows();
     }
     this.headings = chooseHeadings();
+    if (grid.judgeQuotesBy(line -> findReasonToSkip(line) == null)) {
+      earlyFieldCount = -1;
+    }
   }
 
   /** Finds the rows of the header. Returns false if an answer has changed the lines to look at. */
@@ -202,18 +210,18 @@ public final class GridTable implements CellTable {
   private boolean findExtraRows() throws IOException {
     List<RowShape> above = sample.stream().filter(row -> row.line() < firstBodyLine()).toList();
     if (options.extraRows == ReadOptions.ExtraRows.KEEP
-        || (options.guessesNothing && options.extraRows == null)) {
-      noteHeader(above);
+        || (options.guessesNothing && options.extraRows == null && !options.asksAboutTotals)) {
       return true;
     }
     boolean isCsv = grid.hasFixedFieldCount();
     ExtraRowRules.Table table =
         new ExtraRowRules.Table(
-            above.subList(Math.max(0, above.size() - MAX_NAMED_TITLES), above.size()),
+            above.subList(Math.max(0, above.size() - MAX_TITLES), above.size()),
             header,
             new ColumnShapes(body()),
             isCsv,
-            isCsv && !options.allowsRaggedRows);
+            isCsv && !options.allowsRaggedRows,
+            options.asksAboutTotals);
     ExtraRowRules rules = examine(table, false);
     if (rules.totals().needsAllSums()) {
       rules = examine(table, true);
@@ -226,7 +234,6 @@ public final class GridTable implements CellTable {
         return false;
       }
     }
-    noteHeader(above);
     if (nextTables.isEmpty()) {
       extraLines = ExtraRowChoice.choose(rules.extraRows(), options, console);
       noteLabelledRow(rules.totals().firstLabelledRow(), rules.extraRows());
@@ -260,7 +267,7 @@ public final class GridTable implements CellTable {
   public boolean hasVisitedData() {
     return earlyFieldCount > 0
         && (header.isEmpty() || earlyFieldCount == headings.size())
-        && extraLines.length == 0
+        && extraLines.isEmpty()
         && grid.hasFixedFieldCount();
   }
 
@@ -281,26 +288,9 @@ public final class GridTable implements CellTable {
         "Another table seems to begin in " + tables.get(0).header().raw.describe(), choices);
   }
 
-  private void noteHeader(List<RowShape> above) {
-    List<RowShape> titles = above.subList(0, above.size() - header.size());
-    titles.stream()
-        .limit(MAX_NAMED_TITLES)
-        .forEach(
-            title -> console.note("Skipped " + title.raw.describe() + " above the column names"));
-    if (titles.size() > MAX_NAMED_TITLES) {
-      console.note(
-          "Skipped "
-              + Printable.countWithNoun(titles.size() - MAX_NAMED_TITLES, "more row")
-              + " above the column names");
-    }
-    if (header.size() > 1 && bounds.headerRows() == null) {
-      console.note(
-          "The column names are joined from the lines "
-              + header.get(0).line()
-              + " to "
-              + (firstBodyLine() - 1)
-              + ". Use --header-line and --header-rows to change that");
-    }
+  /** Returns whether the rules have skipped some rows, and all of them are totals. */
+  public boolean skipsOnlyTotals() {
+    return Set.copyOf(extraLines.values()).equals(Set.of(ExtraRow.Role.TOTAL));
   }
 
   private void noteLabelledRow(@Nullable RawRow row, List<ExtraRow> extraRows) {
@@ -327,6 +317,9 @@ public final class GridTable implements CellTable {
       console.note(
           "The fields fill the table's columns in their order: " + String.join(", ", target));
       return target;
+    }
+    if (header.size() > 1 && bounds.headerRows() == null) {
+      console.note("Several rows are joined into the column names. --header-rows changes that");
     }
     List<String> names =
         new ArrayList<>(
@@ -387,17 +380,21 @@ public final class GridTable implements CellTable {
     MergedCellFiller filler =
         options.layout.fillsMergedCells ? new MergedCellFiller(grid.mergedRanges()) : null;
     FieldCounts counts = grid.hasFixedFieldCount() ? new FieldCounts() : null;
-    readLines(
-        firstBodyLine(),
-        row -> {
-          if (Arrays.binarySearch(extraLines, row.line()) < 0) {
-            if (counts != null) {
-              counts.check(row);
-            }
-            visitor.accept(filler == null ? row : filler.fill(row));
-          }
-          return true;
-        });
+    account = new LineAccount();
+    account.lineCount =
+        grid.read(
+            row -> {
+              if (row.line() > bounds.lines().last()) {
+                return false;
+              }
+              if (account.add(row)) {
+                if (counts != null) {
+                  counts.check(row);
+                }
+                visitor.accept(filler == null ? row : filler.fill(row));
+              }
+              return true;
+            });
     for (MergedRange range : filler == null ? grid.mergedRanges() : List.<MergedRange>of()) {
       if (range.firstLine() >= firstBodyLine()
           && range.firstLine() < Math.min(range.lastLine(), bounds.lines().last())) {
@@ -406,6 +403,79 @@ public final class GridTable implements CellTable {
                 + range.firstLine()
                 + ". Only the first of these rows gets the value; --fill-merged-cells gives it to all");
         break;
+      }
+    }
+  }
+
+  @Override
+  public void printAccount() {
+    Objects.requireNonNull(account).print();
+  }
+
+  /** Returns why the row in a line is skipped; null if the row is data or part of the header. */
+  private @Nullable String findReasonToSkip(long line) {
+    if (!options.skippedLines.isEmpty() && options.skippedLines.contains(line)) {
+      return SkippedLines.BY_OPTION;
+    }
+    if (line < bounds.lines().first() || line > bounds.lines().last()) {
+      return "outside the table";
+    }
+    if (line < firstBodyLine()) {
+      return header.stream().anyMatch(row -> row.line() == line) ? null : "above the column names";
+    }
+    ExtraRow.Role role = extraLines.isEmpty() ? null : extraLines.get(line);
+    return role == null ? null : "as " + role.meaning + ". Use --keep-line to import a line";
+  }
+
+  /** Counts each line of a pass as data, as part of the header or as skipped. */
+  private final class LineAccount {
+    private final SkippedLines skipped = new SkippedLines();
+    private final String asEmpty =
+        grid instanceof GridColumns ? "as empty in the chosen columns" : "as empty";
+    private final List<String> headerLines = new ArrayList<>();
+    private long lastLine = grid.declaresSeparator() ? 1 : 0;
+    private long dataLineCount;
+    private long rowCount;
+
+    /** The result of {@link CellGrid#read}. */
+    private long lineCount;
+
+    LineAccount() {
+      skipped.add(1, lastLine, "as the declaration of the separator");
+    }
+
+    /** Returns whether the row is data. */
+    boolean add(RawRow row) {
+      skipped.add(lastLine + 1, row.line() - 1, asEmpty);
+      lastLine = row.lastLine();
+      String reason = findReasonToSkip(row.line());
+      if (reason != null) {
+        skipped.add(row, reason);
+      } else if (row.line() < firstBodyLine()) {
+        headerLines.add(SkippedLines.describe(row.line(), lastLine));
+      } else {
+        dataLineCount += row.lineCount();
+        rowCount++;
+        return true;
+      }
+      return false;
+    }
+
+    void print() {
+      long end = Math.max(lastLine, lineCount < 0 ? bounds.lines().last() : lineCount);
+      skipped.add(lastLine + 1, end, asEmpty);
+      console.note(
+          String.format(
+              Locale.ROOT,
+              "Read %s: %,d as %s, %s as the header, %,d skipped",
+              Printable.countWithNoun(end, "line"),
+              dataLineCount,
+              rowCount == dataLineCount ? "rows" : Printable.countWithNoun(rowCount, "row"),
+              header.isEmpty() ? "none" : String.join(" and ", headerLines),
+              skipped.count()));
+      skipped.print(console);
+      if (lineCount < 0) {
+        console.note("The lines after " + end + " are outside the table, and were not read");
       }
     }
   }
@@ -434,7 +504,7 @@ public final class GridTable implements CellTable {
         throw fieldCountError(
             row,
             names,
-            "Put quotes around values that contain the separator, or give --separator or --header-line"
+            "Put quotes around values that contain the separator, or give --separator, --header-line or --lines"
                 + (row.line() == first.line() && count == maxWidth + 1
                     ? ". If the first column has no heading, add --row-names"
                     : ""));

@@ -3,10 +3,12 @@ package io.nyala.transfer.layout;
 import io.nyala.transfer.layout.RowShape.Kind;
 import io.nyala.transfer.value.Cell;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Compares a row with the rows below it, to tell whether the row holds column names or data. */
@@ -20,6 +22,12 @@ final class HeaderEvidence {
     DATA
   }
 
+  /** The weight of a vote that suffices for a header. A weak vote weighs 1. */
+  private static final int STRONG = 2;
+
+  private static final Pattern MAY_BE_NAME =
+      Pattern.compile("\\P{Ll}.* (?!(?i:name|id|code)$)\\p{Lu}\\p{L}*");
+
   private final RowShape row;
   private final ColumnShapes below;
 
@@ -29,11 +37,11 @@ final class HeaderEvidence {
   }
 
   static Verdict judge(RowShape row, ColumnShapes below) {
-    if (below.rows.isEmpty()) {
+    if (below.rows.isEmpty() && row.hasValues()) {
       boolean isRecord =
           row.columnsOf(Kind.DATE).findAny().isPresent()
               && row.columnsOf(Kind.NUMBER).anyMatch(column -> hasFraction(row, column));
-      return isRecord ? Verdict.DATA : row.hasValues() ? Verdict.PROBABLY_DATA : Verdict.HEADER;
+      return isRecord ? Verdict.DATA : Verdict.PROBABLY_DATA;
     }
     HeaderEvidence evidence = new HeaderEvidence(row, below);
     if (below.fittingValues(row) > 0) {
@@ -139,11 +147,8 @@ final class HeaderEvidence {
             .allMatch(i -> Math.abs(numbers[i] - numbers[i - 1] - step) < Math.abs(step) * 1e-6);
   }
 
-  /** Judges a row of words above words. Each column votes. */
+  /** Judges a row of words above words. Each column votes, and one weak vote is never enough. */
   private Verdict judgeText() {
-    if (row.texts().stream().allMatch(text -> text.matches("[-.?]+"))) {
-      return Verdict.PROBABLY_DATA;
-    }
     if (row.columns().anyMatch(this::isCategory)
         && row.columns().anyMatch(this::isSentenceAmongSentences)
         && row.columns()
@@ -151,15 +156,18 @@ final class HeaderEvidence {
       return Verdict.DATA;
     }
     // Programs write the index of their rows without a heading.
-    int headerVotes = !row.has(0) && below.rows.stream().allMatch(other -> other.has(0)) ? 1 : 0;
+    int headerVotes =
+        !row.has(0) && below.kind(0).isValue() && below.hasUnusualGap(row) ? STRONG : 0;
     int dataVotes = 0;
     for (int column :
-        row.columns().filter(c -> row.has(c) && row.kind(c) != Kind.MISSING).toArray()) {
+        row.columns()
+            .filter(c -> !row.text(c).isEmpty() && row.kind(c) != Kind.MISSING)
+            .toArray()) {
       int vote = vote(column);
-      headerVotes += vote > 0 ? 1 : 0;
-      dataVotes += vote < 0 ? 1 : 0;
+      headerVotes += Math.max(0, vote);
+      dataVotes += Math.max(0, -vote);
     }
-    if (headerVotes > dataVotes || (dataVotes == 0 && below.rows.size() < 2)) {
+    if (headerVotes - dataVotes >= Math.max(STRONG, row.width() / 3)) {
       return Verdict.HEADER;
     }
     if (dataVotes == 0) {
@@ -168,20 +176,9 @@ final class HeaderEvidence {
     return dataVotes > headerVotes ? Verdict.PROBABLY_DATA : Verdict.PROBABLY_HEADER;
   }
 
-  /** Returns whether the cell is one of a few labels, of which each row below has one. */
+  /** Returns whether the cell is a label that rows below it have too. */
   private boolean isCategory(int column) {
-    List<String> values = valuesBelow(column);
-    long labels = values.stream().distinct().count();
-    return values.size() == below.rows.size()
-        && labels > 1
-        && labels * 5 <= values.size()
-        && !LayoutWords.isHeading(row.text(column))
-        && shareBelow(
-                column,
-                other ->
-                    other.text(column).equals(row.text(column))
-                        && !other.texts().equals(row.texts()))
-            >= 0.1;
+    return row.has(column) && below.recurs(row, column) && !LayoutWords.isHeading(row.text(column));
   }
 
   /** The questions of a survey are headings, although they are sentences too. */
@@ -194,114 +191,52 @@ final class HeaderEvidence {
         && shareBelow(column, other -> LayoutWords.isSentence(other.text(column))) > 0.5;
   }
 
-  /** Returns 1 if the cell is a heading, -1 if it is one of the column's values, and 0 in doubt. */
+  /** Returns a positive weight if the cell is a heading, a negative one if it is a value. */
   private int vote(int column) {
     String text = row.text(column);
-    List<String> values = valuesBelow(column);
-    if (values.isEmpty()) {
-      return LayoutWords.isHeading(text) ? 1 : 0;
-    }
+    String form = formOf(text);
+    List<String> values =
+        below.rows.stream().map(other -> other.text(column)).filter(v -> !v.isEmpty()).toList();
+    List<String> forms = values.stream().map(HeaderEvidence::formOf).toList();
     boolean isHeading = LayoutWords.isHeading(text);
     if (below.recurs(row, column)) {
-      isHeading |= text.matches("[a-z]");
-      return isHeading ? 0 : -1;
+      return isHeading || text.matches("[a-z]") ? 0 : -1;
     }
-    if (below.kind(column).isValue()) {
-      return 0;
-    }
-    String form = formOf(text);
-    boolean isCode = form.contains("9") || form.contains("@") || form.contains("/");
-    boolean isAbbreviation =
-        form.equals("A")
-            && values.size() > 2
-            && values.stream()
-                .allMatch(value -> value.length() == text.length() && formOf(value).equals(form));
-    if (isAbbreviation && text.length() > 1) {
-      return isHeading ? 0 : -1;
-    }
-    // "Adams County" ends with a usual heading, but so do the values below it.
-    String ending = text.substring(Math.max(0, text.lastIndexOf(' ')));
-    if (text.contains(" ")
-        && values.stream().filter(value -> value.endsWith(ending)).count() * 2 > values.size()
-        && isHeading) {
-      return 0;
-    }
-    if (isCode && share(values, HeaderEvidence::formOf, form) > 0.5) {
-      return -1;
-    }
-    if (isHeading
-        || (text.length() == 1 && text.charAt(0) - column == (text.charAt(0) < 'a' ? 'A' : 'a'))) {
-      return 1;
-    }
-    if ((text.matches("[a-z]") && values.stream().allMatch(value -> value.length() > 1))
-        || (!isCode && values.stream().allMatch(value -> formOf(value).matches(".*[9@/].*")))) {
-      return 1;
-    }
-    boolean hasOtherForm =
-        share(values, HeaderEvidence::formOf, form) == 0
-            && (values.size() > 9
-                || share(values, HeaderEvidence::formOf, formOf(values.get(0))) == 1);
-    boolean hasOtherLength =
-        values.size() > 4
-            && values.stream()
-                .allMatch(
-                    value ->
-                        value.length() == values.get(0).length()
-                            && value.length() != text.length());
-    boolean isNoCategory = values.stream().distinct().count() * 5 <= values.size();
-    boolean isDistinct = !isCode || values.stream().noneMatch(value -> formOf(value).contains("9"));
-    boolean lacksCapital = !isCode && form.startsWith("a");
-    long capitals = values.stream().filter(value -> formOf(value).startsWith("A")).count();
-    boolean hasOtherCase =
-        lacksCapital && values.size() > 2 && capitals == values.size() && isLowerCaseRow();
-    // Some names, such as eBay and adidas, are written without the capital of the others.
-    boolean mayBeName =
-        lacksCapital
-            && capitals * 2 > values.size()
-            && !isLowerCaseRow()
-            && (row.filled > 1 || form.startsWith("aA"));
-    if ((hasOtherForm && isDistinct && !mayBeName && differsBeyondWordCount(form, values))
-        || hasOtherCase
-        || hasOtherLength
-        || isNoCategory) {
-      return 1;
-    }
-    // A full name above full names, or a sentence above sentences, is rarely a heading.
+    // Codes, abbreviations and names of several words rarely share their form with their heading.
     boolean isLikeValues =
-        LayoutWords.isSentence(text)
-            ? values.stream().filter(LayoutWords::isSentence).count() * 2 > values.size()
-            : text.contains(" ") && share(values, HeaderEvidence::formOf, form) > 0.75;
-    return isLikeValues ? -1 : 0;
+        !form.matches("Aa|a|x") && Collections.frequency(forms, form) * 2 > forms.size();
+    if (isHeading && !(isLikeValues && isCode(form))) {
+      // "Adams County", "Main Street" and Idaho's "ID" are values, although they look like
+      // headings.
+      String ending = " " + text.substring(text.lastIndexOf(' ') + 1);
+      if (text.contains(" ") && shareBelow(column, r -> r.text(column).endsWith(ending)) > 0.5) {
+        return 0;
+      }
+      return MAY_BE_NAME.matcher(text).matches() || (isLikeValues && text.length() < 4)
+          ? 1
+          : STRONG;
+    }
+    String start = form.split("[ -]", 2)[0];
+    if (!forms.isEmpty()
+        && !isCode(form)
+        && forms.stream().allMatch(f -> isCode(f) || !f.split("[ -]", 2)[0].equals(start))) {
+      return row.texts().stream().allMatch(name -> formOf(name).matches("a[a9_]*")) ? STRONG : 1;
+    }
+    boolean isLetter =
+        text.equalsIgnoreCase(Character.toString('a' + column))
+            || (text.matches("[a-z]") && values.stream().allMatch(value -> value.length() > 1));
+    boolean isNoCategory = !values.isEmpty() && Set.copyOf(values).size() * 5 <= values.size();
+    return isLikeValues ? -1 : isLetter || isNoCategory ? 1 : 0;
   }
 
-  /** Returns whether the row has several cells, all of which begin in lower case. */
-  private boolean isLowerCaseRow() {
-    return row.filled > 1
-        && row.columns().filter(row::has).allMatch(c -> formOf(row.text(c)).startsWith("a"));
-  }
-
-  /** Returns false for a row such as "New York" above "Rome" and "Oslo". */
-  private static boolean differsBeyondWordCount(String form, List<String> values) {
-    String first = form.split("[ -]", 2)[0];
-    return values.stream().noneMatch(value -> formOf(value).equals(first));
-  }
-
-  private List<String> valuesBelow(int column) {
-    return below.rows.stream()
-        .map(other -> other.text(column))
-        .filter(text -> !text.isEmpty())
-        .toList();
+  private static boolean isCode(String form) {
+    return form.contains("9") || form.contains("@") || form.contains("/");
   }
 
   private double shareBelow(int column, Predicate<RowShape> condition) {
     long filled = below.rows.stream().filter(other -> other.has(column)).count();
     return below.rows.stream().filter(other -> other.has(column)).filter(condition).count()
         / (double) Math.max(1, filled);
-  }
-
-  private static double share(
-      List<String> values, Function<String, String> feature, String wanted) {
-    return values.stream().map(feature).filter(wanted::equals).count() / (double) values.size();
   }
 
   /**

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * The words that hint at the role of a row, in common languages. A word is only one piece of
  * evidence: the rules also work from the form and the sums of a table.
  */
-public final class LayoutWords {
+final class LayoutWords {
   private static final int MAX_LABEL_LENGTH = 60;
 
   private static final Set<String> TOTALS =
@@ -162,7 +162,7 @@ public final class LayoutWords {
   }
 
   /** Returns whether the text has a word for a total, as "Report Total" has. */
-  public static boolean mentionsTotal(String text) {
+  static boolean mentionsTotal(String text) {
     List<String> words = wordsOfLabel(text);
     return words.stream().anyMatch(TOTALS::contains)
         || (!words.isEmpty() && WORDS_FOR_ALL.contains(words.get(0)))
@@ -175,7 +175,7 @@ public final class LayoutWords {
         || (text.length() < MAX_LABEL_LENGTH && WEAK_LABEL_OF_SUM.matcher(text).matches());
   }
 
-  public static boolean mentionsAverage(String text) {
+  static boolean mentionsAverage(String text) {
     return wordsOfLabel(text).stream().anyMatch(AVERAGES::contains);
   }
 

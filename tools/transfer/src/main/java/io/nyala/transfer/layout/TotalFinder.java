@@ -59,7 +59,7 @@ final class TotalFinder {
   private record Opening(RawRow row, Numbers numbers, Label label, ColumnSums below) {}
 
   private final ColumnShapes shapes;
-  private final boolean isCsv;
+  private final ExtraRowRules.Table table;
   private final int[] numberColumns;
   private final int[] labelColumns;
   private final int[] watchedColumns;
@@ -97,9 +97,9 @@ final class TotalFinder {
   private boolean hasManySubtotals;
   private boolean needsAllSums;
 
-  TotalFinder(ColumnShapes shapes, boolean isCsv, boolean sumsAllRows) {
-    this.shapes = shapes;
-    this.isCsv = isCsv;
+  TotalFinder(ExtraRowRules.Table table, boolean sumsAllRows) {
+    this.shapes = table.shapes();
+    this.table = table;
     this.numberColumns =
         shapes
             .columns(
@@ -252,8 +252,8 @@ final class TotalFinder {
           case EXACT ->
               addends > 0 || isLast || (isUnusual && !numbers.isEmpty() && !isAboveGroup());
           case MENTION ->
-              addends > 1
-                  || (isUnusual && (addends > 0 || isLast))
+              addends > 0
+                  || (isUnusual && isLast)
                   || (isLast && all.rowCount() > 2 && all.isExceededBy(numbers));
           case NONE ->
               (isUnusual
@@ -277,7 +277,7 @@ final class TotalFinder {
                       && isMostlyEmpty(row)
                       && cannotBeData(row, false, addends));
       report(row, label, isUnusual, isCertain);
-      if (label != Label.NONE && addends > 1 && previousRow != null) {
+      if (label != Label.NONE && addends > 0 && previousRow != null) {
         noteItemAbove(row, previousRow);
       }
     }
@@ -317,9 +317,13 @@ final class TotalFinder {
   }
 
   private void report(RawRow row, Label label, boolean isUnusual, boolean isCertain) {
+    if (table.isExport() && label == Label.NONE && !lacksLabel(row) && !isLabelledAverage(row)) {
+      return; // Sums that match by chance must not keep an export from coming back.
+    }
     ExtraRow total = new ExtraRow(row, ExtraRow.Role.TOTAL, isCertain);
     boolean isSubtotal = total.description().matches("(?is).*(sub.?tota|zwischensumme|小计|小計|소계).*");
     boolean isOrdinary = label != Label.NONE && !isUnusual && !isSubtotal;
+    firstLabelledRow = firstLabelledRow == null && isOrdinary ? row : firstLabelledRow;
     List<ExtraRow> list = isOrdinary ? ordinaryTotals : totals;
     list.add(list.size() < ExtraRow.MAX_DESCRIBED_ROWS ? total : total.withoutText());
   }
@@ -393,7 +397,7 @@ final class TotalFinder {
   }
 
   /**
-   * Returns the first row that is labelled as a total but was summed as data; null if there is
+   * Returns the first row that is labelled as a total but may be read as data; null if there is
    * none.
    */
   @Nullable RawRow firstLabelledRow() {
@@ -451,7 +455,7 @@ final class TotalFinder {
   private boolean cannotBeData(RawRow row, boolean isSetOff, long addends) {
     RowShape shape = new RowShape(row);
     Cell label = row.cell(shape.firstColumn());
-    boolean isQuoted = isCsv && label != null && label.kind() == Cell.Kind.TEXT;
+    boolean isQuoted = table.isCsv() && label != null && label.kind() == Cell.Kind.TEXT;
     return isSetOff
         || hasLabelAmongValues(shape)
         || (hasFirstGap(shape) && !isQuoted && addends > 2);

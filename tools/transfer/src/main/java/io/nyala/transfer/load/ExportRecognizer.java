@@ -1,14 +1,14 @@
 package io.nyala.transfer.load;
 
-import io.nyala.cli.client.ConsolePrompter;
-import io.nyala.cli.client.Printable;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.exported.ExportedColumn;
 import io.nyala.transfer.exported.WorkbookMark;
-import io.nyala.transfer.layout.LayoutWords;
+import io.nyala.transfer.layout.GridTable;
 import io.nyala.transfer.read.CellTable;
+import io.nyala.transfer.read.CsvGrid;
+import io.nyala.transfer.read.EncodingDetector;
 import io.nyala.transfer.read.ExportedCsv;
 import io.nyala.transfer.read.InputFile;
 import io.nyala.transfer.read.RawRow;
@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -99,7 +98,7 @@ final class ExportRecognizer {
   private ReadOptions forCsv(InputFile file, TransferFormat format, ReadOptions given)
       throws IOException {
     ReadOptions options = given.copy();
-    options.encoding = ExportedCsv.detectEncoding(file, given);
+    options.encoding = EncodingDetector.detect(file, given);
     ExportedCsv csv = ExportedCsv.find(file, format, options).orElse(null);
     if (csv == null) {
       return options;
@@ -116,29 +115,16 @@ final class ExportRecognizer {
     if (mayAsk && csv.mayHaveThousands() && !given.values.givesDecimalMark()) {
       return options;
     }
-    boolean skips = given.extraRows == ReadOptions.ExtraRows.SKIP;
-    if (skips || (given.extraRows == null && !given.guessesNothing)) {
-      ExportedCsv.Totals totals =
-          csv.findTotals(LayoutWords::mentionsTotal, LayoutWords::mentionsAverage);
-      List<Long> open = totals.lines().stream().filter(line -> isUndecided(line, given)).toList();
-      if (!open.isEmpty() && !skips) {
-        skips = asksToSkip(totals, open, file.fileConsole());
-      }
-      if (skips && (open.isEmpty() || !totals.isComplete())) {
-        options.extraRows = ReadOptions.ExtraRows.SKIP;
-        return options; // The rules for all files find more kinds of extra rows.
-      }
-      if (skips) {
-        file.fileConsole()
-            .note("Skipped line " + open.get(0) + " as a total" + furtherTotals(open));
-        options.skippedLines = new HashSet<>(given.skippedLines);
-        options.skippedLines.addAll(open);
-        options.extraRows = ReadOptions.ExtraRows.KEEP;
-      }
-    }
-    options.guessesNothing = true;
-    options.separator = String.valueOf(csv.separator());
-    return options;
+    ReadOptions exact = options.copy();
+    exact.guessesNothing = true;
+    exact.separator = String.valueOf(csv.separator());
+    // Other programs write the same form, so totals are a question even if the file fits the table.
+    exact.asksAboutTotals = given.extraRows == null && !given.guessesNothing;
+    boolean isExport =
+        given.extraRows != ReadOptions.ExtraRows.SKIP
+            || new GridTable(new CsvGrid(file, format, exact), exact, file.fileConsole())
+                .skipsOnlyTotals();
+    return isExport ? exact : options;
   }
 
   private boolean hasTableColumns(ExportedCsv csv) {
@@ -165,36 +151,5 @@ final class ExportRecognizer {
       }
     }
     return false;
-  }
-
-  private static boolean isUndecided(long line, ReadOptions given) {
-    return !given.skippedLines.contains(line)
-        && !given.layout.keptLines.contains(line)
-        && line <= given.layout.lines().last();
-  }
-
-  private static String furtherTotals(List<Long> lines) {
-    return lines.size() == 1
-        ? ""
-        : ", like " + Printable.countWithNoun(lines.size() - 1L, "later row");
-  }
-
-  /**
-   * Returns whether the user wants to leave out the totals. It asks even if the file fits the
-   * table, because other programs write the same form as an export.
-   */
-  private static boolean asksToSkip(
-      ExportedCsv.Totals totals, List<Long> lines, ConsolePrompter console) {
-    String fields =
-        lines.get(0).equals(totals.lines().first())
-            ? " (" + Printable.quoted(String.join(" | ", totals.example())) + ")"
-            : "";
-    String doubt =
-        "The row in line " + lines.get(0) + fields + " may be a total" + furtherTotals(lines);
-    return console.ask(
-        doubt,
-        List.of(
-            new ConsolePrompter.Choice<>("it is data", "--extra-rows keep", false),
-            new ConsolePrompter.Choice<>("leave it out", "--extra-rows skip", true)));
   }
 }

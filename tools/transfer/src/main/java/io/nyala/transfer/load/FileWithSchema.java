@@ -1,6 +1,7 @@
 package io.nyala.transfer.load;
 
 import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.Printable;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.expression.ByteString;
 import io.nyala.spi.type.DataType;
@@ -109,6 +110,7 @@ final class FileWithSchema implements IncomingFile {
           }
           target.endRow();
         });
+    console.note("Read " + Printable.countWithNoun(rowNumber, "record") + ": all as rows");
   }
 
   /** Tells the user about options that would have no effect. */

@@ -176,6 +176,7 @@ final class SchemalessFile implements IncomingFile {
     if (rowCount[0] != profile.rowCount()) {
       throw console.error(InputFile.CHANGED);
     }
+    table.printAccount();
   }
 
   /** Converts the cells of one column. Plain cells take a short way. */

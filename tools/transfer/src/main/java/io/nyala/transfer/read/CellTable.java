@@ -15,6 +15,9 @@ public interface CellTable {
    */
   List<String> headings();
 
+  /** Prints what the last {@link #read} has made of each line or record. */
+  default void printAccount() {}
+
   /** Returns the separator of a CSV file; 0 for other files. */
   default char separator() {
     return 0;

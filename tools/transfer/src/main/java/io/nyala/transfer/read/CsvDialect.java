@@ -1,9 +1,5 @@
 package io.nyala.transfer.read;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.ByteArrayInputStream;
-
 /**
  * How a CSV file separates and quotes its fields. The separator, the quote and the escape character
  * may be {@link #NONE}.
@@ -41,10 +37,5 @@ record CsvDialect(String separatorText, char quote, char escape, boolean allowsS
   /** Returns whether any run of spaces and tabs is one separator, except at the ends of a line. */
   boolean hasAlignedColumns() {
     return separatorText.equals(" ") && allowsSpacesBeforeQuotes;
-  }
-
-  /** Returns a tokenizer for the beginning of a file, which may end inside quotes. */
-  CsvTokenizer tokenize(String sample) {
-    return new CsvTokenizer(this, new ByteArrayInputStream(sample.getBytes(UTF_8)), 1, true);
   }
 }

@@ -8,9 +8,12 @@ import java.io.Reader;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Reads the rows of a CSV or TSV file. Detects the encoding and the dialect unless options give
@@ -31,7 +34,11 @@ public final class CsvGrid implements CellGrid {
   /** The length in UTF-8 of the line with {@code sep=}; 0 if there is none. */
   private final int separatorLineLength;
 
-  private final CsvCellRules cellRules;
+  /** The lines of the sample whose rows have a value without quotes. */
+  private final BitSet bareLines = new BitSet();
+
+  private final BitSet quotedLines = new BitSet();
+  private CsvCellRules cellRules;
   private final ReadOptions options;
   private final boolean isQuoteConfirmed;
 
@@ -60,8 +67,8 @@ public final class CsvGrid implements CellGrid {
     this.isQuoteConfirmed = detected.isQuoteConfirmed();
     this.options = detected.isHiveText() ? HiveTextFormat.adapt(options) : options;
     this.keepsEmptyRows = options.guessesNothing && options.extraRows != ReadOptions.ExtraRows.SKIP;
-    this.cellRules =
-        new CsvCellRules(this.options, file.fileConsole(), quotesEverything(sample, dialect));
+    findQuotes(new CsvSample.Text(sample, isWholeFile));
+    this.cellRules = new CsvCellRules(this.options, file.fileConsole(), bareLines.isEmpty());
     if (detected.isHiveText()) {
       file.fileConsole().note("The file is read in the text format of Hive, which has no header");
     }
@@ -83,21 +90,27 @@ public final class CsvGrid implements CellGrid {
     }
   }
 
-  private static boolean quotesEverything(String sample, CsvDialect dialect) throws IOException {
-    try {
-      CsvTokenizer rows = dialect.tokenize(sample);
-      for (CsvRow row = rows.next(); row != null; row = rows.next()) {
-        for (int i = 0; i < row.size(); i++) {
-          if (!row.isQuoted(i) && !row.text(i).isBlank()) {
-            return false;
-          }
-        }
-      }
-    } catch (CsvTokenizer.SyntaxException e) {
-      // Ignored here. The same error is reported later, with its line number, when the whole file
-      // is read.
+  private void findQuotes(CsvSample.Text sample) throws IOException {
+    for (CsvRow row : sample.parse(dialect, Integer.MAX_VALUE).rows()) {
+      boolean isQuoted =
+          IntStream.range(0, row.size()).allMatch(i -> row.isQuoted(i) || row.text(i).isBlank());
+      (isQuoted ? quotedLines : bareLines).set((int) row.line() + (declaresSeparator() ? 1 : 0));
     }
-    return true;
+  }
+
+  @Override
+  public boolean judgeQuotesBy(IntPredicate isLineOfTable) {
+    boolean changes =
+        !cellRules.quotesEverything
+            && bareLines.stream().noneMatch(isLineOfTable)
+            && quotedLines.stream().anyMatch(isLineOfTable);
+    cellRules = changes ? new CsvCellRules(options, file.fileConsole(), true) : cellRules;
+    return changes;
+  }
+
+  @Override
+  public boolean declaresSeparator() {
+    return separatorLineLength > 0;
   }
 
   @Override
@@ -111,10 +124,11 @@ public final class CsvGrid implements CellGrid {
   }
 
   @Override
-  public void read(Predicate<RawRow> visitor) throws IOException {
+  public long read(Predicate<RawRow> visitor) throws IOException {
     try (InputStream in = Utf8Stream.open(file, encoding)) {
       in.skipNBytes(separatorLineLength);
-      CsvTokenizer rows = new CsvTokenizer(dialect, in, separatorLineLength > 0 ? 2 : 1, false);
+      long lineCount = declaresSeparator() ? 1 : 0;
+      CsvTokenizer rows = new CsvTokenizer(dialect, in, lineCount + 1, false);
       boolean followsBlank = false;
       for (CsvRow fields = rows.next(); fields != null; fields = rows.next()) {
         if (fields.lineCount() > 1
@@ -126,13 +140,17 @@ public final class CsvGrid implements CellGrid {
                   SwallowedRows.describe(fields)
                       + ". Add --no-quotes (quotes are text) or --quote '\"' (they enclose a value)");
         }
-        RawRow row = new RawRow(fields.line(), new CsvCells(fields, cellRules), followsBlank);
+        RawRow row =
+            new RawRow(
+                fields.line(), new CsvCells(fields, cellRules), followsBlank, fields.lineCount());
+        lineCount = row.lastLine();
         followsBlank = row.firstFilledColumn() < 0 && !(keepsEmptyRows && fields.size() > 1);
         if (!followsBlank && !visitor.test(row)) {
-          return;
+          return -1;
         }
       }
       file.requireUnchanged();
+      return lineCount;
     } catch (CsvTokenizer.SyntaxException e) {
       restartIfQuotesAreText();
       throw syntaxError(e);

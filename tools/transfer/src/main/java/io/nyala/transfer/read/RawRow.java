@@ -15,8 +15,18 @@ import org.jspecify.annotations.Nullable;
  * @param line the line on which the row begins, or the row's number in a sheet; counted from 1
  * @param cells the fields, with null for each empty one
  * @param followsBlankRow whether an empty row stands directly above this row
+ * @param lineCount 1, unless a CSV field has line breaks
  */
-public record RawRow(long line, List<@Nullable Cell> cells, boolean followsBlankRow) {
+public record RawRow(
+    long line, List<@Nullable Cell> cells, boolean followsBlankRow, int lineCount) {
+  public RawRow(long line, List<@Nullable Cell> cells, boolean followsBlankRow) {
+    this(line, cells, followsBlankRow, 1);
+  }
+
+  public long lastLine() {
+    return line + lineCount - 1;
+  }
+
   /** Returns the cell in a column; null if the cell is empty or beyond the end of the row. */
   public @Nullable Cell cell(int column) {
     return column < cells.size() ? cells.get(column) : null;
@@ -73,6 +83,6 @@ public record RawRow(long line, List<@Nullable Cell> cells, boolean followsBlank
   public String describe() {
     String text =
         cells.stream().filter(Objects::nonNull).map(Cell::text).collect(Collectors.joining(" | "));
-    return "line " + line + " (" + Printable.quoted(text) + ")";
+    return SkippedLines.describe(line, lastLine()) + " (" + Printable.quoted(text) + ")";
   }
 }

@@ -167,6 +167,11 @@ public final class ReadOptions implements Cloneable {
   /** Whether the file is in Hive's text format. This is detected, and is not an option. */
   public boolean isHiveText;
 
+  /**
+   * Whether totals are a question although nothing is guessed, as in exported CSV. Not an option.
+   */
+  public boolean asksAboutTotals;
+
   /** Whether the file is a workbook that counts days from 1904. This is not an option. */
   public boolean countsFrom1904;
 

@@ -31,6 +31,10 @@ final class SeparatorDetector {
   private static final Pattern SPACE_BETWEEN_WORDS = Pattern.compile("\\p{L} \\p{L}");
   private static final int SAMPLE_ROWS = 200;
 
+  /** The comments that begin a file, except the last one, which may be the header. */
+  private static final Pattern COMMENTS =
+      Pattern.compile("\\A(?:#[^\\r\\n]*+\\s++(?=#))++(?=(?s:.*?)[\\r\\n][^#\\s])");
+
   private final CsvSample.Text sample;
   private final Function<String, CsvDialect> dialects;
   private final ConsolePrompter console;
@@ -47,7 +51,8 @@ final class SeparatorDetector {
    */
   SeparatorDetector(
       CsvSample.Text sample, Function<String, CsvDialect> dialects, ConsolePrompter console) {
-    this.sample = sample;
+    this.sample =
+        new CsvSample.Text(COMMENTS.matcher(sample.text()).replaceFirst(""), sample.isWholeFile());
     this.dialects = dialects;
     this.console = console;
     this.lines =
@@ -129,7 +134,7 @@ final class SeparatorDetector {
       return askAboutFixedWidths(fits);
     }
     if (fits.stream().allMatch(fit -> 2 * mostRows < fit.rows().size() || hasAlignedNumbers(fit))) {
-      char unusual = detectUnusual();
+      char unusual = detectUnusual(fits);
       if (unusual != 0) {
         return unusual;
       }
@@ -197,7 +202,7 @@ final class SeparatorDetector {
   }
 
   /** Returns spaces or a sign if they split nearly all lines alike; otherwise 0. */
-  private char detectUnusual() throws IOException {
+  private char detectUnusual(List<CsvSample> usualFits) throws IOException {
     if (lines.size() < 2 || lines.stream().skip(1).allMatch(SeparatorDetector::isSingleValue)) {
       return 0;
     }
@@ -218,17 +223,25 @@ final class SeparatorDetector {
         choices.add(choice(candidate, fit.usualWidth()));
       }
     }
+    // Below one heading, two numbers in each line may be one value, such as a phone number.
+    boolean hasTableOfNumbers =
+        numbers > 2 || (numbers == 2 && width == 2 && spaced.rows().get(0).size() > 1);
     // Two words in each line are more often a name or a title than two columns.
-    if (splitsAllLines ? numbers > 0 || width > 2 : splitsAlike(spaced) && numbers > 2) {
+    if (splitsAllLines
+        ? numbers > 0 || width > 2
+        : hasTableOfNumbers && 3 * score(spaced) > lines.size()) {
       choices.add(choice(CsvCharacters.SPACES, width));
     } else if (choices.isEmpty()
-        && (splitsAllLines || lines.stream().allMatch(line -> line.strip().contains("  ")))) {
+        && (splitsAllLines
+            || numbers > 1
+            || lines.stream().allMatch(line -> line.strip().contains("  ")))) {
       console.note(
           "Each line is read as one value. If spaces separate columns, add --separator spaces");
     }
     if (choices.isEmpty()) {
       return 0;
     }
+    usualFits.forEach(fit -> choices.add(choice(fit.dialect().separator(), fit.usualWidth())));
     choices.add(choice(CsvDialect.NONE, 1));
     return ask(choices);
   }
@@ -319,9 +332,9 @@ final class SeparatorDetector {
 
   private <T> T ask(List<ConsolePrompter.Choice<T>> choices) {
     return console.ask(
-        "The lines, such as line 1 ("
+        "The lines, such as "
             + Printable.quoted(sample.text().lines().findFirst().orElse(""))
-            + "), can be split at different separators",
+            + ", can be split at different separators",
         choices);
   }
 }

@@ -85,7 +85,7 @@ public final class XlsGrid implements CellGrid {
   }
 
   @Override
-  public void read(Predicate<RawRow> visitor) {
+  public long read(Predicate<RawRow> visitor) {
     long lastFilledLine = 0;
     for (int index = 0; index <= sheet.getLastRowNum(); index++) {
       HSSFRow stored = sheet.getRow(index);
@@ -97,10 +97,11 @@ public final class XlsGrid implements CellGrid {
       if (row.firstFilledColumn() >= 0) {
         lastFilledLine = row.line();
         if (!visitor.test(row)) {
-          return;
+          return -1;
         }
       }
     }
+    return sheet.getLastRowNum() + 1L;
   }
 
   private @Nullable Cell toCell(HSSFCell cell) {

@@ -51,7 +51,7 @@ final class XlsxGrid implements CellGrid {
   }
 
   @Override
-  public void read(Predicate<RawRow> visitor) throws IOException {
+  public long read(Predicate<RawRow> visitor) throws IOException {
     // The visitor may call read() again, so each call keeps its position in a new object.
     XlsxGrid pass = new XlsxGrid(workbook, reader, sheetRelationshipId, console);
     try {
@@ -61,6 +61,7 @@ final class XlsxGrid implements CellGrid {
         mergedRanges = pass.mergedRanges;
         knowsMergedRanges = true;
       }
+      return pass.wasStopped ? -1 : pass.currentRowNumber;
     } catch (InvalidFormatException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -44,7 +44,9 @@ class TransferMainTest {
                 "secret"))
         .isZero();
     assertThat(output.toString()).contains("'45322' in line 2 is read as days of a spreadsheet");
-    assertThat(output.toString().lines().skip(1))
+    assertThat(output.toString())
+        .contains("Note: " + file + ": Read 3 lines: 2 as rows, line 1 as the header, 0 skipped\n");
+    assertThat(output.toString().lines().skip(2))
         .containsExactly(
             "day         note",
             "date        string",

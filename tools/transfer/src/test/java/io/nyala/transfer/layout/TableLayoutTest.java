@@ -72,6 +72,8 @@ class TableLayoutTest {
       5.1,3.5,setosa / 4.9,3.0,setosa / 6.3,3.3,virginica => c1 c2 c3 3
       2024-01-31,Account fee,3 / 2024-02-01,Rent,500 => c1 c2 c3 2
       Ann,1990,2005 / Bob,1985,2001 => c1 c2 c3 2
+      First Name,Hobby / Ann,Chess / Bob,Golf => first_name hobby 2
+      id,name => id name 0
       Vorname,Stadt / Anna,Berlin / Jan,Bonn => vorname stadt 2
       taste,look / ***,* / **,** / *,*** => taste look 3
       word,meaning / a,x / b,y / notes,z => word meaning 3
@@ -140,6 +142,14 @@ class TableLayoutTest {
       tree,height,, / Ash,tall,, / Elm,low,, / / site,town,staff,area / A,York,4,90 => --lines 1-4 => tree height 2
       Tier,Laut / Hund,Wau / Katze,Miau / Kuh,Muh => --header-line 1 => tier laut 3
       Ann,York / Bob,Hull / Cy,Bath => --header-line 1 => ann york 2
+      Oslo,Town Hall / Bergen,12 Harbour Road / Narvik,3 Mill Lane => --header-line 1 => oslo town_hall 2
+      Oslo,Main Street / Bergen,12 Harbour Road / Narvik,3 Mill Lane => --header-line 1 => oslo main_street 2
+      Ann,York / Bob,Hull => --header-line 1 => ann york 1
+      "Search","Search" => --header-line 1 => search search_2 0
+      item,kind,n / a,x,12.10 / Depot Total,--,12.10 / b,y,40.50 / c,y,12.25 / Depot Total,--,52.75 => --extra-rows skip => item kind n 3
+      ID,Idaho / IL,Illinois / IN,Indiana / IA,Iowa => --header-line 1 => id idaho 3
+      New York,Town Hall / Rome,Forum / Oslo,Opera / Bath,Spa / Ely,Abbey / Rye,Port => --header-line 1 => new_york town_hall 5
+      Ann,"" / Bob,Hull / Cy,Bath => --header-line 1 => ann c2 2
       Fruit / Apple / Pear / Plum => --header-line 1 => fruit 3
       eBay,Retail / Amazon,Cloud / Google,Search / IBM,Hardware => --header-line 1 => ebay retail 3
       adidas,Shoes / Amazon,Cloud / Google,Search => --header-line 1 => adidas shoes 2
@@ -177,6 +187,8 @@ class TableLayoutTest {
       item,n / bolt,4 / / Sites / site,staff / A,4 / B,6 => --lines 4- => site staff 2
       T / name,weight / ,kg / a,4 => --header-line 2 --header-rows 2 => name weight_kg 1
       item,n,,unit,rate / a,4,,kg,1.5 / ,,,g,2.5 / ,,,t,7.25 => --columns 4- => unit rate 3
+      Depot A / item,n / a,4 / b,6 / / Depot B / c,2 / d,1 => --extra-rows skip --ragged-rows => item n 4
+      Depot A / item,n / a,4 / b / c,6 / Depot B / item,n / d,1 => --extra-rows skip --ragged-rows => item n 4
       x,y / a,1,2 / b,3,5 => --row-names => row_name x y 2
       id,n / 1,10 / 2,25 / Total,35 => --keep-line 4 => id n 3
       1,2 / ---,--- / 1,2 / 3,4 / Total,6 / , => --no-guess => 1 2 5

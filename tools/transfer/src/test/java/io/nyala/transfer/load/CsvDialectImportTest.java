@@ -202,4 +202,15 @@ class CsvDialectImportTest {
     assertThat(ImportResult.of(file("202401_1", "name,city\nAnn,Rome\n")).rows())
         .containsExactly("Ann|Rome");
   }
+
+  @Test
+  void titlesAndCommentsDoNotHideTheSeparator() throws IOException {
+    for (int count : List.of(12, 5000)) {
+      assertThat(rows("# Column: a, b\n".repeat(count) + "# time;n\n10:00;5\n11:00;7\n"))
+          .containsExactly("10:00|5", "11:00|7");
+    }
+    assertAsks(
+        "North station\n35.03 -106.62 version 1\n" + " 2019 56 2 0.5 79.3\n".repeat(4),
+        "--separator spaces (5 columns)");
+  }
 }

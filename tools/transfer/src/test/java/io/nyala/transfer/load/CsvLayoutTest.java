@@ -221,4 +221,14 @@ class CsvLayoutTest {
     assertThatThrownBy(() -> ImportResult.of(file, "--lines", "1-2", "--lines", "4-"))
         .hasMessageContaining("only one range");
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"Statement for May\n%s", "sep=,\nAccount:,12\n%s", "%s\nSource: a bank\n"})
+  void skippedLinesDoNotChangeWhatQuotesMean(String frame) throws IOException {
+    String table = "'Text','Out','In'\n'Fee','3.00',''\n'Wire','','20.00'\n".replace('\'', '"');
+    ImportResult result = ImportResult.of(file(frame.formatted(table)));
+    assertThat(result.columns()).endsWith("out decimal(18,2)", "in decimal(18,2)");
+    assertThat(result.rows()).containsExactly("Fee|3.00|<null>", "Wire|<null>|20.00");
+  }
 }

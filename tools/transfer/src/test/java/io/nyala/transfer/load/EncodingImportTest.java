@@ -185,4 +185,13 @@ class EncodingImportTest {
   void readsNamesAsWindowsDoes(String name, String javaName) {
     assertThat(new EncodingNames().convert(name)).isEqualTo(Charset.forName(javaName));
   }
+
+  @Test
+  void offersNoCodePageThatWouldGarbleUtf8() throws IOException {
+    Path file = file("windows-1252", "it’s late/don’t/can’t");
+    Files.writeString(file, "7,“that” one\n", UTF_8, StandardOpenOption.APPEND);
+    assertThatThrownBy(() -> ImportResult.of(file))
+        .hasMessageContainingAll("line 3", "mix encodings")
+        .hasMessageNotContaining("--encoding windows");
+  }
 }

@@ -397,11 +397,15 @@ class PlainCellsTest {
   /** Hides the bytes of a CSV file, so that no cell is plain. */
   private record CopiedCells(CellGrid grid) implements CellGrid {
     @Override
-    public void read(Predicate<RawRow> visitor) throws IOException {
-      grid.read(
+    public long read(Predicate<RawRow> visitor) throws IOException {
+      return grid.read(
           row ->
               visitor.test(
-                  new RawRow(row.line(), new ArrayList<>(row.cells()), row.followsBlankRow())));
+                  new RawRow(
+                      row.line(),
+                      new ArrayList<>(row.cells()),
+                      row.followsBlankRow(),
+                      row.lineCount())));
     }
 
     @Override

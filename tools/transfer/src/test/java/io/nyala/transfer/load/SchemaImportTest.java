@@ -147,6 +147,7 @@ class SchemaImportTest {
     assertThat(avro.rows()).hasSize(1);
     assertThat(avro.output())
         .contains(
+            ": all as rows",
             "--skip-line does not apply",
             "--header-line does not apply",
             "--extra-rows does not apply");

@@ -80,7 +80,8 @@ class CsvTokenizerTest {
         .containsExactly("1:a|b c|d|e", "2:", "3:1");
     assertThat(rows(COMMAS, "a,")).containsExactly("1:a|");
     assertThat(rows(COMMAS, "")).isEmpty();
-    assertThat(COMMAS.tokenize("a,\"b\nc").next().texts()).containsExactly("a", "b\nc");
+    assertThat(new CsvSample.Text("a,\"b\nc", false).parse(COMMAS, 1).rows().get(0).texts())
+        .containsExactly("a", "b\nc");
   }
 
   @Test
