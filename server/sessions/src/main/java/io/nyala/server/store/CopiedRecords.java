@@ -290,6 +290,8 @@ public final class CopiedRecords implements VersionedRecords, AutoCloseable {
             });
         hasComparedAll = true;
       }
+      // Otherwise a confirmation without a loss would count for the next loss.
+      files.noteIfUnused(new String(contentOf(inCompleteStore(() -> store.read(WITNESS))), UTF_8));
       copyPending();
       isBehind = false;
     } catch (IOException | RuntimeException e) { // an uncaught failure would end the periodic runs

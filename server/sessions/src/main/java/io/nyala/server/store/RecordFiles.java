@@ -102,18 +102,23 @@ public record RecordFiles(FileSystem fileSystem, Path directory) {
    * last changes, so it takes them over only after an administrator has deleted the note.
    */
   void follow(String life) throws IOException {
-    Path source = new Path(directory, "source");
-    Path note = new Path(source, life);
-    if (!fileSystem.exists(source)) {
-      createDirectory();
-      if (!fileSystem.mkdirs(note)) {
-        throw new IOException("Cannot create " + note);
-      }
-    } else if (!fileSystem.exists(note)) {
+    if (!fileSystem.exists(noteIfUnused(life))) {
       throw new IOException(
           "ZooKeeper has lost its data, and the copy can lack the last changes. An administrator"
               + " must check and confirm it; see docs/operate/availability.md#zookeeper");
     }
+  }
+
+  /** Creates the note of this life unless any note exists. Returns the path of this life's note. */
+  Path noteIfUnused(String life) throws IOException {
+    Path note = new Path(directory, "source/" + life);
+    if (!fileSystem.exists(note.getParent())) {
+      createDirectory();
+      if (!fileSystem.mkdirs(note)) {
+        throw new IOException("Cannot create " + note);
+      }
+    }
+    return note;
   }
 
   /** Passes on the name and content of each copy. */

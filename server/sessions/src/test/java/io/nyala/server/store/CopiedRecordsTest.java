@@ -214,6 +214,18 @@ final class CopiedRecordsTest {
   }
 
   @Test
+  void aConfirmationWithoutALossDoesNotCountForTheNextLoss() throws IOException {
+    try (CopiedRecords records = open()) {
+      records.create(NAME, bytes("content"));
+      records.catchUp();
+      confirm();
+      records.catchUp();
+      loseDataUnnoticed();
+      assertThatThrownBy(() -> records.read(NAME)).hasMessageContaining("confirm");
+    }
+  }
+
+  @Test
   void nothingIsStoredWhileALossWouldGoUnnoticed() throws IOException {
     refuseCopies();
     try (CopiedRecords records = open().toleratingOutages()) {
