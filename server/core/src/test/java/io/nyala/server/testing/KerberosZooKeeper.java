@@ -63,9 +63,14 @@ public final class KerberosZooKeeper implements AutoCloseable {
 
   /** Connects through a proxy's port. */
   public ZooKeeperConnection connect(String name, int port) {
+    return connect(name, "localhost:" + port);
+  }
+
+  /** Connects with this value of {@code nyala.zookeeper.quorum}. */
+  public ZooKeeperConnection connect(String name, String quorum) {
     return ZooKeeperConnection.connectWithKerberos(
         new ZooKeeperConfig(
-            "localhost:" + port,
+            quorum,
             "/nyala",
             "zookeeper/localhost",
             Duration.ofSeconds(30),

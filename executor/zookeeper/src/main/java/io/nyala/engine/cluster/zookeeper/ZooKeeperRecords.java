@@ -56,9 +56,10 @@ public final class ZooKeeperRecords implements VersionedRecords {
     this.root = coordinatorsPath + "/" + directory;
   }
 
-  /** Returns the path of the node above the records. */
+  /** Returns the path of the node above the records, including the quorum's chroot. */
   public String root() {
-    return root;
+    String quorum = connection.curator().getZookeeperClient().getCurrentConnectionString();
+    return quorum.replaceFirst("^[^/]*(/$)?", "") + root;
   }
 
   /**

@@ -71,6 +71,19 @@ final class ZooKeeperRecordsTest {
     }
   }
 
+  @Test
+  void clustersWithDifferentChrootsHaveDifferentRoots(@TempDir Path directory) throws Exception {
+    try (KerberosZooKeeper zooKeeper = new KerberosZooKeeper(directory)) {
+      for (String chroot : List.of("", "/", "/test")) {
+        try (ZooKeeperConnection connection =
+            zooKeeper.connect("nyala/localhost", "localhost:" + zooKeeper.port() + chroot)) {
+          assertThat(new ZooKeeperRecords(connection, "pools").root())
+              .isEqualTo((chroot.length() > 1 ? chroot : "") + "/nyala/coordinators/pools");
+        }
+      }
+    }
+  }
+
   private static TestEndpoint coordinator(ZooKeeperConnection connection, String name)
       throws Exception {
     return new TestEndpoint(new SharedStore(new ZooKeeperRecords(connection), new byte[32], name));
