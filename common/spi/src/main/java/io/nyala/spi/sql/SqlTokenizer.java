@@ -259,8 +259,7 @@ public final class SqlTokenizer {
 
   /** Such a closing mark is no wildcard: it ends a statement that is commented out. */
   private boolean isMarkBetweenBlanks(int markEnd) {
-    return markEnd < text.length()
-        && Character.isWhitespace(text.charAt(markEnd))
+    return (markEnd == text.length() || Character.isWhitespace(text.charAt(markEnd)))
         && Character.isWhitespace(text.charAt(markEnd - 3))
         && !endsInString(text.substring(start, markEnd));
   }

@@ -178,6 +178,9 @@ class CommentsEverywhereTest {
             "reset /* /* c */ set a*/ b")) {
       assertThat(parser.parse(text)).as(text).isEqualTo(parser.parse("reset b"));
     }
+    for (String statement : List.of("set a=1", "land from s as insert into t select 1 from s")) {
+      assertThat(new SqlTokenizer("/*\n/* c */\n" + statement + "\n*/").isAtEnd()).isTrue();
+    }
   }
 
   @Test
