@@ -94,6 +94,7 @@ final class HiveExportTest {
         "create remote database remote using of_hive with dbproperties ('connector.remoteDbName'='d')");
     assertThat(hive.run("describe database remote").get(0)).endsWith("|of_hive|d");
     nyala.run("drop database remote");
+    nyala.run("grant all on uri 'connector://of_hive' to user admin");
     nyala.run("drop connector of_hive");
     assertThat(hive.run("show connectors")).doesNotContain("of_hive");
   }
