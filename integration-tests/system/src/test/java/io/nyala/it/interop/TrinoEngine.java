@@ -94,7 +94,6 @@ final class TrinoEngine implements SqlEngine {
             "fs.hadoop.enabled=true",
             "hive.config.resources=%1$s/core-site.xml,%1$s/hdfs-site.xml".formatted(client),
             "hive.hdfs.authentication.type=KERBEROS",
-            "hive.hdfs.wire-encryption.enabled=true",
             "hive.hdfs.trino.principal=" + PeerJvm.PRINCIPAL,
             "hive.hdfs.trino.keytab=" + PeerJvm.keytab()));
   }
