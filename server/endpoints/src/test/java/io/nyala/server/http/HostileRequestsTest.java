@@ -151,9 +151,7 @@ final class HostileRequestsTest {
           client -> {
             client.logIn(THRIFT, THRIFT_HEADERS, new byte[] {1});
             try (RawHttp connection = new RawHttp(server.port())) {
-              RandomMessages messages =
-                  new RandomMessages(
-                      message -> body(connection, client.cookie(), message), client.random);
+              RandomMessages messages = openSession(connection, client);
               client.round(
                   () ->
                       client.request(
@@ -163,10 +161,31 @@ final class HostileRequestsTest {
                           Damage.of(messages.next(), client.random)));
             }
             endpoint.logins.clear();
-            for (Session session : List.copyOf(endpoint.sessions.openSessions())) {
-              endpoint.sessions.close(session); // those of others too, who then open new ones
-            }
+            closeSessions();
           });
+    }
+  }
+
+  /** Closes those of other clients too, who then open new ones. */
+  private static void closeSessions() {
+    for (Session session : List.copyOf(endpoint.sessions.openSessions())) {
+      endpoint.sessions.close(session);
+    }
+  }
+
+  /** All clients are one user, so the others can use up or close that user's sessions. */
+  private static RandomMessages openSession(RawHttp connection, HostileClient client)
+      throws TException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return new RandomMessages(
+            message -> body(connection, client.cookie(), message), client.random);
+      } catch (TException e) {
+        if (attempt == 10) {
+          throw e;
+        }
+        closeSessions();
+      }
     }
   }
 

@@ -15,6 +15,7 @@ import org.apache.hive.service.rpc.thrift.TGetOperationStatusReq;
 import org.apache.hive.service.rpc.thrift.TGetTablesReq;
 import org.apache.hive.service.rpc.thrift.THandleIdentifier;
 import org.apache.hive.service.rpc.thrift.TOpenSessionReq;
+import org.apache.hive.service.rpc.thrift.TOpenSessionResp;
 import org.apache.hive.service.rpc.thrift.TOperationHandle;
 import org.apache.hive.service.rpc.thrift.TOperationType;
 import org.apache.hive.service.rpc.thrift.TSessionHandle;
@@ -50,7 +51,11 @@ public final class RandomMessages {
     this.exchange = exchange;
     this.random = random;
     byte[] hello = message(client -> client.send_OpenSession(new TOpenSessionReq()));
-    session = client(exchange.ask(hello)).recv_OpenSession().getSessionHandle();
+    TOpenSessionResp opened = client(exchange.ask(hello)).recv_OpenSession();
+    if (!opened.isSetSessionHandle()) {
+      throw new TException(opened.getStatus().getErrorMessage());
+    }
+    session = opened.getSessionHandle();
     operation =
         new TOperationHandle(
             new THandleIdentifier(session.getSessionId()), TOperationType.EXECUTE_STATEMENT, true);
