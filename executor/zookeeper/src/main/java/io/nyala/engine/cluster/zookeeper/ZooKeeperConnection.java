@@ -22,13 +22,13 @@ public final class ZooKeeperConnection implements AutoCloseable {
   private static final int MAX_RETRIES = 10;
 
   private final CuratorFramework curator;
-  private final String root;
+  private final ZooKeeperConfig config;
   private final ZooKeeperAccessControl accessControl;
 
   private ZooKeeperConnection(
-      CuratorFramework curator, String root, ZooKeeperAccessControl accessControl) {
+      CuratorFramework curator, ZooKeeperConfig config, ZooKeeperAccessControl accessControl) {
     this.curator = curator;
-    this.root = root;
+    this.config = config;
     this.accessControl = accessControl;
   }
 
@@ -81,7 +81,7 @@ public final class ZooKeeperConnection implements AutoCloseable {
       curator.close();
       throw e;
     }
-    return new ZooKeeperConnection(curator, config.root(), accessControl);
+    return new ZooKeeperConnection(curator, config, accessControl);
   }
 
   /**
@@ -110,12 +110,17 @@ public final class ZooKeeperConnection implements AutoCloseable {
   }
 
   String root() {
-    return root;
+    return config.root();
   }
 
   /** Returns the full path of the named node below the cluster's root. */
   String path(String name) {
-    return root + "/" + name;
+    return config.root() + "/" + name;
+  }
+
+  /** Returns the path at the end of the configured quorum, or the empty string. */
+  String chroot() {
+    return config.quorum().replaceFirst("^[^/]*(/$)?", "");
   }
 
   /** Returns the access control list of a node. */

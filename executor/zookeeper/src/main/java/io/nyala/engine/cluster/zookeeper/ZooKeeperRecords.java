@@ -58,8 +58,7 @@ public final class ZooKeeperRecords implements VersionedRecords {
 
   /** Returns the path of the node above the records, including the quorum's chroot. */
   public String root() {
-    String quorum = connection.curator().getZookeeperClient().getCurrentConnectionString();
-    return quorum.replaceFirst("^[^/]*(/$)?", "") + root;
+    return connection.chroot() + root;
   }
 
   /**
