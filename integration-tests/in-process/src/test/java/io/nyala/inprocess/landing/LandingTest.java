@@ -145,6 +145,7 @@ final class LandingTest {
   @Test
   void mergeOfAPlainTableLeavesTheFilesOfOtherWriters() throws Exception {
     String target = target(Kind.PLAIN);
+    run("alter table " + target + " set tblproperties ('auto.merge'='true')");
     run("insert into " + target + " values (99, 0)");
     Path own;
     try (var files = Files.list(server.location(target).resolve("odd=0"))) {

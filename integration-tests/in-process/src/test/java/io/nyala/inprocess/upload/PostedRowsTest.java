@@ -333,7 +333,7 @@ final class PostedRowsTest {
 
   @Test
   void keysBelongToOneUserAndAreBoundedAndSmallFilesAreMerged() {
-    sql("create table many (a int) stored as orc");
+    sql("create external table many (a int) stored as orc tblproperties ('auto.merge'='true')");
     POLICIES.allow("alice", AccessAction.UPDATE, "default/many");
     assertThat(post("many", "{\"a\":0}", KEY, "1", AUTHORIZATION, "Name alice"))
         .isEqualTo(written(1, false));
@@ -349,6 +349,15 @@ final class PostedRowsTest {
     assertThat(sql("select sum(a) from many")).containsExactly("141");
     assertThat(sql("select count(distinct input__file__name) < 4 from many"))
         .containsExactly("true");
+  }
+
+  @Test
+  void filesOfAPlainTableStayUnlessItAsksForMerges() {
+    sql("create table steady (a int) stored as orc");
+    for (int i = 1; i <= 11; i++) {
+      assertThat(post("steady", "{\"a\":" + i + "}")).isEqualTo(written(1, false));
+    }
+    assertThat(sql("select count(distinct input__file__name) from steady")).containsExactly("11");
   }
 
   @Test

@@ -203,6 +203,10 @@ public final class FileMerges {
     return !"false".equalsIgnoreCase(table.parameters().get(AUTO_MERGE_PROPERTY));
   }
 
+  private static boolean asksForMerges(TableSnapshot table) {
+    return Boolean.parseBoolean(table.parameters().get(AUTO_MERGE_PROPERTY));
+  }
+
   /** Returns the size below which a file counts as small. */
   public long smallFileBytes(SessionSettings settings) {
     return settingInBytes(settings, SessionSetting.SMALL_FILE_SIZE);
@@ -212,6 +216,7 @@ public final class FileMerges {
    * Merges the small files of a series of writes, such as the batches of a LAND statement. Only the
    * partitions that the latest write has touched are merged. Only files of this series are merged.
    * This method is therefore safe even for an external table to which other programs also write.
+   * The table must ask for merges, because an engine that reads without locks can see rows twice.
    *
    * @param namePart a substring that identifies the files of the series; it occurs in the query id
    *     of each write, and thus in the file names
@@ -221,7 +226,9 @@ public final class FileMerges {
       String namePart,
       SessionSettings settings,
       CancellationToken cancellation) {
-    if (write.files().isEmpty() || merger.whyNotMergeable(write.table()).isPresent()) {
+    if (write.files().isEmpty()
+        || !asksForMerges(write.table())
+        || merger.whyNotMergeable(write.table()).isPresent()) {
       return;
     }
     hideCostUnlessTableIsReadable(write);
@@ -244,7 +251,6 @@ public final class FileMerges {
       CommittedWrite write, SessionSettings settings, boolean mergesNewFiles) {
     try {
       TableSnapshot table = write.table();
-      String property = table.parameters().getOrDefault(AUTO_MERGE_PROPERTY, "");
       if (write.files().isEmpty()
           || !permitsAutomaticMerges(table)
           || !table.has(TableCapability.PLAIN_DIRECTORIES)
@@ -259,7 +265,7 @@ public final class FileMerges {
       if (mergesNewFiles) {
         mergeNewFiles(write, partitions, smallFileBytes, settings);
       }
-      if (property.equalsIgnoreCase("true") && CatalogEditor.isManagedOrPurged(table)) {
+      if (asksForMerges(table) && CatalogEditor.isManagedOrPurged(table)) {
         hideCostUnlessTableIsReadable(write);
         merge(
             autoMergeRequest(
