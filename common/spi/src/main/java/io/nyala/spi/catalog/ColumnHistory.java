@@ -20,12 +20,14 @@ import java.util.stream.Stream;
  * @param reusedNames the former names that now belong to another column or field
  * @param knownNames all names in the known schemas, including those of dropped columns
  * @param confirmedColumns the value of {@link #PROPERTY}; empty if the table lacks it
+ * @param namesById the present names by their lasting ids; empty if the format has none
  */
 public record ColumnHistory(
     Map<String, Set<String>> formerNames,
     Set<String> reusedNames,
     Set<String> knownNames,
-    String confirmedColumns) {
+    String confirmedColumns,
+    Map<String, String> namesById) {
   /**
    * The table property that lists the columns for which the policies were written, in their order.
    * The fields of a struct follow its name, as in {@code id,home,home.city,home.street}. The prefix
@@ -62,8 +64,10 @@ public record ColumnHistory(
     }
     reused.retainAll(
         present.values().stream().map(ColumnHistory::lowerCase).collect(Collectors.toSet()));
+    Map<String, String> byId = new HashMap<>();
+    present.forEach((id, name) -> byId.put(id.toString(), lowerCase(name)));
     return new ColumnHistory(
-        former, reused, known, normalize(properties.getOrDefault(PROPERTY, "")));
+        former, reused, known, normalize(properties.getOrDefault(PROPERTY, "")), byId);
   }
 
   /** Returns the history of a table whose format keeps no earlier schemas. */

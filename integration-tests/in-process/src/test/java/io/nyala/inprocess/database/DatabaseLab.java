@@ -24,8 +24,8 @@ import javax.crypto.spec.SecretKeySpec;
 
 /** A Nyala server that may use one database, and a direct connection to that database. */
 public final class DatabaseLab implements AutoCloseable {
-  static final String USER = "nyala";
-  static final String PASSWORD = "only-for-tests";
+  public static final String USER = "nyala";
+  public static final String PASSWORD = "only-for-tests";
 
   final String url;
   final Path store;
@@ -38,6 +38,17 @@ public final class DatabaseLab implements AutoCloseable {
     this.url = url;
     this.database = DriverManager.getConnection(url, USER, PASSWORD);
     this.store = directory.resolve("passwords.jceks");
+    writeStore(store);
+    List<String> servers = new ArrayList<>(List.of(otherServers));
+    servers.add(JdbcUrl.parse(url).serverNames().get(0));
+    this.server =
+        LocalServer.withSettings(
+            directory, Map.of("nyala.remote.servers", String.join(",", servers)));
+    this.admin = server.client(TestAccessControl.ADMIN, new TestAccessControl());
+  }
+
+  /** Writes a credential store that has the password under the key {@code db}. */
+  public static void writeStore(Path store) throws Exception {
     char[] storePassword = "none".toCharArray();
     KeyStore keys = KeyStore.getInstance("jceks");
     keys.load(null, storePassword);
@@ -49,12 +60,6 @@ public final class DatabaseLab implements AutoCloseable {
     try (OutputStream out = Files.newOutputStream(store)) {
       keys.store(out, storePassword);
     }
-    List<String> servers = new ArrayList<>(List.of(otherServers));
-    servers.add(JdbcUrl.parse(url).serverNames().get(0));
-    this.server =
-        LocalServer.withSettings(
-            directory, Map.of("nyala.remote.servers", String.join(",", servers)));
-    this.admin = server.client(TestAccessControl.ADMIN, new TestAccessControl());
   }
 
   /**

@@ -8,7 +8,6 @@ import static io.nyala.inprocess.secrecy.PolicyBindingTest.maskItem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.engine.testing.InMemoryRecords;
-import io.nyala.server.access.SeenNames;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.type.DataType;
@@ -154,6 +153,33 @@ final class ForeignRenamesTest {
         "create or replace row filter on ice to user sam using (a <> 'secret')",
         confirm("ice", "b,a"));
     assertThat(read("ice")).isEqualTo("[]");
+  }
+
+  private static void exchangeAndExpire(String table, String first) {
+    renameInIceberg(table, "a", "c");
+    renameInIceberg(table, "b", "a");
+    renameInIceberg(table, "c", "b");
+    org.apache.iceberg.Table iceberg = lab.server.icebergTable(table);
+    iceberg.updateSchema().moveFirst(first).commit();
+    iceberg.newAppend().commit();
+    iceberg.expireSnapshots().expireOlderThan(Long.MAX_VALUE).cleanExpiredMetadata(true).commit();
+    assertThat(lab.server.icebergTable(table).schemas()).hasSize(1);
+    lab.server.storage().catalog().invalidate(new TableName("default", table));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b"})
+  void anExchangeOutlastsExpiredSchemasAlsoIfNobodyHasReadTheTable(String first) {
+    String table = "expired_" + first;
+    create(table, "stored by iceberg");
+    lab.save("admin", mask("default/" + table + "/b", maskItem("sam", "MASK_NULL")));
+    sweep.run();
+    exchangeAndExpire(table, first);
+    assertClosed(table);
+    lab.run("admin", confirm(table, first.equals("a") ? "a,b" : "b,a"));
+    assertThat(read(table)).contains("secret").doesNotContain("open");
+    exchangeAndExpire(table, first);
+    assertThat(lab.ask("sam", "select * from " + table).error()).contains("was renamed");
   }
 
   @Test
@@ -370,10 +396,7 @@ final class ForeignRenamesTest {
   void aTableThatNobodyHasReadIsRecordedForAllCoordinators() {
     create("unread", "");
     lab.save("admin", mask("default/unread/b", maskItem("sam", "MASK_NULL")));
-    new SeenNames(
-            lab.services.enforcement().accessControl(), lab.server.storage().catalog().metastore())
-        .share(RECORDS.connect(), Clock.systemUTC())
-        .run();
+    lab.otherSeenNames().share(RECORDS.connect(), Clock.systemUTC()).run();
     restoreListener();
     renameInHive("unread", "b", "a");
     assertClosed("unread");
@@ -439,11 +462,7 @@ final class ForeignRenamesTest {
     InMemoryRecords records = new InMemoryRecords();
     AtomicLong days = new AtomicLong();
     InstantSource clock = () -> Instant.EPOCH.plus(Duration.ofHours(25 * days.get()));
-    Runnable daily =
-        new SeenNames(
-                lab.services.enforcement().accessControl(),
-                lab.server.storage().catalog().metastore())
-            .share(records.connect(), clock.withZone(ZoneOffset.UTC));
+    Runnable daily = lab.otherSeenNames().share(records.connect(), clock.withZone(ZoneOffset.UTC));
     daily.run();
     restoreListener();
     lab.run("admin", "drop table passing");
@@ -524,10 +543,7 @@ final class ForeignRenamesTest {
   void aCoordinatorThatHasNotLoadedTheRecordsDoesNotGuess() {
     create("before_start", "");
     lab.save("admin", mask("default/before_start/b", maskItem("sam", "MASK_NULL")));
-    new SeenNames(
-            lab.services.enforcement().accessControl(), lab.server.storage().catalog().metastore())
-        .share(RECORDS.connect(), Clock.systemUTC())
-        .run();
+    lab.otherSeenNames().share(RECORDS.connect(), Clock.systemUTC()).run();
     renameTableInHive("before_start", "after_start");
     sweep = lab.driver.seenNames().share(STORE, Clock.systemUTC());
     STORE.cut();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.security.kerberos.KerberosLogin;
 import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.server.access.RemoteTableAccess;
+import io.nyala.server.access.SeenNames;
 import io.nyala.server.query.QueryDriver;
 import io.nyala.spi.security.UserIdentity;
 import java.nio.file.Files;
@@ -31,6 +33,11 @@ final class SelfServiceLab implements AutoCloseable {
   }
 
   SelfServiceLab(Path directory, boolean withRanger) throws Exception {
+    this(directory, withRanger, Map.of());
+  }
+
+  SelfServiceLab(Path directory, boolean withRanger, Map<String, String> settings)
+      throws Exception {
     services =
         new PolicyServices(
             Files.createDirectory(directory.resolve("policies")),
@@ -42,10 +49,12 @@ final class SelfServiceLab implements AutoCloseable {
                 "nyala.policy.lookup.tables",
                 withRanger ? "sales.nested,sales.rowed,hr.lent" : "hr.codes"),
             withRanger);
+    Path files = Files.createDirectory(directory.resolve("server"));
+    List<String> databases = List.of("default", "sales", "hr", "vault");
     server =
-        new LocalServer(
-            Files.createDirectory(directory.resolve("server")),
-            List.of("default", "sales", "hr", "vault"));
+        settings.isEmpty()
+            ? new LocalServer(files, databases)
+            : LocalServer.withSettings(files, databases, settings);
     server.usePrivilegeStore(services.enforcement().privilegeStore());
     driver =
         server.driver(PolicyBindingTest.withTestSignatures(services.enforcement().accessControl()));
@@ -63,6 +72,15 @@ final class SelfServiceLab implements AutoCloseable {
         "grant select on database sales to role sales_readers",
         "grant all on database hr to user hal with grant option",
         "create table hr.salaries (id int, amount int)");
+  }
+
+  /** Returns the records of names as another coordinator keeps them. */
+  SeenNames otherSeenNames() {
+    var storage = server.storage();
+    return new SeenNames(
+        services.enforcement().accessControl(),
+        storage.catalog(),
+        new RemoteTableAccess(storage.commits().formats(), storage.files().locations()));
   }
 
   /** Creates the view {@code sales.NAME} with two rows, which needs no files. */

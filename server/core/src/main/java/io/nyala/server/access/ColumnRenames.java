@@ -91,7 +91,8 @@ record ColumnRenames(
     after.forEach(gone::remove);
     Map<String, Set<String>> former = new HashMap<>();
     after.stream().filter(name -> !before.contains(name)).forEach(name -> former.put(name, gone));
-    return new ColumnHistory(former, Set.of(), Set.copyOf(before), ofFormat.confirmedColumns());
+    return new ColumnHistory(
+        former, Set.of(), Set.copyOf(before), ofFormat.confirmedColumns(), Map.of());
   }
 
   /** Returns whether the restrictions of all users suit the present columns. */

@@ -25,7 +25,8 @@ record NameRecord(
     Baseline baseline,
     List<String> lookupColumns,
     String spentConfirmation,
-    Trail trail) {
+    Trail trail,
+    NamesById ids) {
   /**
    * The columns for which the policies were written.
    *
@@ -103,7 +104,7 @@ record NameRecord(
   }
 
   NameRecord next(Trail changed) {
-    return new NameRecord(sequence + 1, baseline, lookupColumns, spentConfirmation, changed);
+    return new NameRecord(sequence + 1, baseline, lookupColumns, spentConfirmation, changed, ids);
   }
 
   /** Returns whether a table of the same second of creation can be the recorded table. */

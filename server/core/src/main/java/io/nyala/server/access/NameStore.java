@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.engine.cluster.VersionedRecords;
 import io.nyala.engine.cluster.VersionedRecords.StoredRecord;
@@ -149,9 +150,11 @@ final class NameStore {
 
   private static Copy decode(RecordKey key, StoredRecord stored) {
     try {
+      ObjectNode fields = JSON.readValue(stored.content(), ObjectNode.class);
+      fields.putIfAbsent("ids", JSON.valueToTree(NamesById.NONE)); // Older records lack them.
       return new Copy(
           key,
-          JSON.readValue(stored.content(), NameRecord.class),
+          JSON.treeToValue(fields, NameRecord.class),
           stored.version(),
           stored.content().length);
     } catch (IOException e) {

@@ -126,7 +126,7 @@ final class NameSweep implements Runnable {
                 .filter(isWanted);
     if (catalog.router().isInMetastore(new TableName(database, ""))) {
       catalog.watch().forEach(database, wanted.get().map(TableName::table).toList(), visitor);
-    } else if (catalog.externalCatalogs().containsDatabase(database)) {
+    } else {
       wanted
           .get()
           .forEach(

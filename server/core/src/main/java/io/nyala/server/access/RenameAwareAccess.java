@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,20 +43,29 @@ public final class RenameAwareAccess implements AccessControlWrapper {
           + " to 'database.table:' and the list of columns";
   private static final String STORE_REASON =
       "the record of its names cannot be read or written in ZooKeeper. Try again later, or ask an administrator to look at the coordinator's log";
+  private static final String REMOTE_REASON =
+      "its server cannot be asked for renamed columns. Try again later, or ask the table's owner to query the table, which shows the cause";
 
-  /** A table with the history that its format keeps. */
-  private record Source(IdentifiedTable identified, ColumnHistory ofFormat) {}
+  /** A table with the history that its format keeps, unless its server could not be asked. */
+  private record Source(IdentifiedTable identified, Optional<ColumnHistory> history) {
+    ColumnHistory ofFormat() {
+      return history.orElseGet(() -> ColumnHistory.unknown(identified.table()));
+    }
+  }
+
+  /** A use of a table, by the statement itself or by a subquery of a rule. */
+  private record Use(TableName name, boolean isLookup) {}
 
   private final TaggedAccess delegate;
   private final SeenNames names;
-  private final Function<TableSnapshot, Optional<Source>> sourceLookup;
-  private final Map<TableName, Optional<Source>> sources = new ConcurrentHashMap<>();
+  private final BiFunction<TableSnapshot, Boolean, Optional<Source>> sourceLookup;
+  private final Map<Use, Optional<Source>> sources = new ConcurrentHashMap<>();
   private final Map<TableName, Comparison> comparisons = new ConcurrentHashMap<>();
 
   private RenameAwareAccess(
       TaggedAccess delegate,
       SeenNames names,
-      Function<TableSnapshot, Optional<Source>> sourceLookup) {
+      BiFunction<TableSnapshot, Boolean, Optional<Source>> sourceLookup) {
     this.delegate = delegate;
     this.names = names;
     this.sourceLookup = sourceLookup;
@@ -68,13 +77,11 @@ public final class RenameAwareAccess implements AccessControlWrapper {
     return new RenameAwareAccess(
         new TaggedAccess(policies, snapshot::table),
         names,
-        table -> {
-          IdentifiedTable pinned = snapshot.pinnedTable(table).identified();
-          return Optional.of(
-              new Source(
-                  new IdentifiedTable(table, pinned.createTime(), pinned.id()),
-                  table.isView() ? ColumnHistory.unknown(table) : snapshot.columnHistory(table)));
-        });
+        (table, isLookup) ->
+            Optional.of(
+                new Source(
+                    SeenNames.pinnedIdentity(snapshot, table),
+                    names.historyOf(snapshot, table, isLookup))));
   }
 
   /**
@@ -84,13 +91,15 @@ public final class RenameAwareAccess implements AccessControlWrapper {
     return new RenameAwareAccess(
         new TaggedAccess(policies, names.catalog()::table),
         names,
-        table ->
+        (table, isLookup) ->
             names
                 .catalog()
                 .cachedTable(table.name())
                 .map(
                     found ->
-                        new Source(found.identified(), ColumnHistory.unknown(found.snapshot()))));
+                        new Source(
+                            found.identified(),
+                            Optional.of(ColumnHistory.unknown(found.snapshot())))));
   }
 
   /** Finds the instance among the wrappers of a statement's access control. */
@@ -110,10 +119,19 @@ public final class RenameAwareAccess implements AccessControlWrapper {
   }
 
   private Optional<Source> sourceOf(TableName name) {
+    return sourceOf(name, false);
+  }
+
+  private Optional<Source> sourceOf(TableName name, boolean isLookup) {
     return SystemDatabase.isSystemDatabase(name.database()) || TemporaryMetastore.isTemporary(name)
         ? Optional.empty()
         : sources.computeIfAbsent(
-            name, absent -> delegate.tableLookup().apply(name).flatMap(sourceLookup));
+            new Use(name, isLookup),
+            absent ->
+                delegate
+                    .tableLookup()
+                    .apply(name)
+                    .flatMap(table -> sourceLookup.apply(table, isLookup)));
   }
 
   private Comparison comparisonOf(Source source) {
@@ -126,6 +144,12 @@ public final class RenameAwareAccess implements AccessControlWrapper {
   public void record(TableName name) {
     sourceOf(name)
         .ifPresent(source -> names.compare(source.identified(), source.ofFormat(), false));
+  }
+
+  /** Takes the present columns of a connector's table as those that the policies mean. */
+  public void confirm(TableName name) {
+    sourceOf(name).ifPresent(source -> names.forget(source.identified()));
+    record(name);
   }
 
   /** Returns the action to run after a RENAME TO that has passed the check of policies. */
@@ -172,15 +196,16 @@ public final class RenameAwareAccess implements AccessControlWrapper {
 
   @Override
   public Set<String> reusedColumns(TableName lookup) {
-    Source source = sourceOf(lookup).orElse(null);
+    Source source = sourceOf(lookup, true).orElse(null);
     if (source == null) {
       return Set.of();
     }
     Comparison seen = names.compare(source.identified(), source.ofFormat(), true);
-    if (!seen.isStored()) {
+    if (!seen.isStored() || source.history().isEmpty()) {
       throw new NyalaException(
           ErrorCode.POLICY_UNAVAILABLE,
-          "A row filter or mask cannot read a table: " + STORE_REASON);
+          "A row filter or mask cannot read a table: "
+              + (seen.isStored() ? REMOTE_REASON : STORE_REASON));
     }
     return reusedColumns(source, seen.record());
   }
@@ -195,7 +220,7 @@ public final class RenameAwareAccess implements AccessControlWrapper {
     return record.lookupColumns().stream()
         .flatMap(
             columns ->
-                ColumnRenames.historySince(columns, table, source.ofFormat())
+                ColumnRenames.historySince(columns, table, record.ids().complete(source.ofFormat()))
                     .reusedNames()
                     .stream())
         .flatMap(path -> Stream.of(path, path.split("\\.", 2)[0]))
@@ -252,7 +277,7 @@ public final class RenameAwareAccess implements AccessControlWrapper {
     Optional<String> refusal =
         renames.liftRestriction(delegate, context, policy)
             ? Optional.of(COLUMN_REASON)
-            : findRefusal(context, table, seen, policy);
+            : findRefusal(context, source, seen, policy);
     // The filter FALSE stands for the lost rule, so that the user cannot drop the table either.
     TablePolicy asked =
         new TablePolicy(
@@ -265,7 +290,8 @@ public final class RenameAwareAccess implements AccessControlWrapper {
   }
 
   private Optional<String> findRefusal(
-      AccessContext user, TableSnapshot table, Comparison seen, TablePolicy policy) {
+      AccessContext user, Source source, Comparison seen, TablePolicy policy) {
+    TableSnapshot table = source.identified().table();
     // The tags in a table's parameters move with the table, so the former name is asked without
     // them.
     if (seen.formerTables().entrySet().stream()
@@ -276,9 +302,9 @@ public final class RenameAwareAccess implements AccessControlWrapper {
                     .liftsRestriction(policy))) {
       return Optional.of(TABLE_REASON);
     }
-    return !seen.isStored()
+    return (!seen.isStored() || source.history().isEmpty())
             && (seen.isUnknown() || policy.hasOwnRules() || mayBeRestricted(user, table))
-        ? Optional.of(STORE_REASON)
+        ? Optional.of(seen.isStored() ? REMOTE_REASON : STORE_REASON)
         : Optional.empty();
   }
 

@@ -11,14 +11,19 @@ import io.nyala.server.access.NameStore.Copy;
 import io.nyala.server.access.NameStore.RecordKey;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ColumnHistory;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.storage.metastore.CachedTable;
 import io.nyala.storage.metastore.IdentifiedTable;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.client.CatalogOverlay;
+import io.nyala.storage.snapshot.Catalog;
+import io.nyala.storage.snapshot.QuerySnapshot;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,6 +77,10 @@ public final class SeenNames implements IdentifiedTable.Listener {
     ColumnHistory since(String columns) {
       return ColumnRenames.historySince(columns, table, ofFormat);
     }
+
+    Sighting completedBy(NameRecord record) {
+      return new Sighting(key, table, record.ids().complete(ofFormat), isLookup);
+    }
   }
 
   private record Question(
@@ -83,16 +92,20 @@ public final class SeenNames implements IdentifiedTable.Listener {
       long policyVersion) {}
 
   private final AccessControl policies;
+  private final Catalog formats;
   private final MetastoreCatalog catalog;
+  private final RemoteTableAccess remoteAccess;
   private final NameStore store = new NameStore();
   private final Cache<Long, TargetIndex> indexes = Caffeine.newBuilder().maximumSize(2).build();
   private final Cache<Question, Comparison> answers =
       Caffeine.newBuilder().maximumSize(10_000).expireAfterWrite(Duration.ofMinutes(1)).build();
 
   /** Keeps the records in memory, until {@link #share} is called. */
-  public SeenNames(AccessControl policies, MetastoreCatalog catalog) {
+  public SeenNames(AccessControl policies, Catalog catalog, RemoteTableAccess remoteAccess) {
     this.policies = policies;
-    this.catalog = catalog;
+    this.formats = catalog;
+    this.catalog = catalog.metastore();
+    this.remoteAccess = remoteAccess;
   }
 
   /**
@@ -109,6 +122,31 @@ public final class SeenNames implements IdentifiedTable.Listener {
 
   MetastoreCatalog catalog() {
     return catalog;
+  }
+
+  /**
+   * Returns the history that a table's format keeps. A database is asked only about the tables on
+   * which rules depend, with the rights of the table's owner.
+   *
+   * @return empty if a remote table cannot be used
+   */
+  Optional<ColumnHistory> historyOf(QuerySnapshot snapshot, TableSnapshot table, boolean isLookup) {
+    if (table.remoteKind().isEmpty()) {
+      return Optional.of(
+          table.isView() ? ColumnHistory.unknown(table) : snapshot.columnHistory(table));
+    }
+    if (!isLookup && !targets().concerns(table)) {
+      return Optional.of(ColumnHistory.unknown(table));
+    }
+    try {
+      if (table.remoteKind().get() == RemoteTableKind.JDBC) {
+        remoteAccess.authorizeIfRemote(policies, "", table, AccessAction.READ);
+      }
+      return Optional.of(snapshot.columnHistory(table));
+    } catch (NyalaException e) {
+      LOG.warn("Cannot look for renamed columns of {}: {}", table.name(), e.getMessage());
+      return Optional.empty();
+    }
   }
 
   TargetIndex targets() {
@@ -195,13 +233,14 @@ public final class SeenNames implements IdentifiedTable.Listener {
             true);
   }
 
-  private Comparison compareWithCopies(Sighting seen, boolean mayWrite) {
-    TableSnapshot table = seen.table();
+  private Comparison compareWithCopies(Sighting found, boolean mayWrite) {
+    TableSnapshot table = found.table();
     List<Copy> entries =
-        store.copiesOf(seen.key()).stream().filter(entry -> belongsTo(entry, seen)).toList();
-    Optional<Copy> own = ownEntry(entries, seen.key());
+        store.copiesOf(found.key()).stream().filter(entry -> belongsTo(entry, found)).toList();
+    Optional<Copy> own = ownEntry(entries, found.key());
     Optional<NameRecord> latest =
         entries.stream().map(Copy::content).max(Comparator.comparingLong(NameRecord::sequence));
+    Sighting seen = latest.map(found::completedBy).orElse(found);
     Set<String> cleared =
         new HashSet<>(latest.map(each -> each.trail().clearedNames()).orElse(Set.of()));
     Map<TableName, ColumnHistory> formerTables = new HashMap<>();
@@ -222,7 +261,13 @@ public final class SeenNames implements IdentifiedTable.Listener {
     NameRecord record =
         follow(
             latest.orElse(
-                new NameRecord(0, new Baseline(columns, false, Map.of()), List.of(), "", trail)),
+                new NameRecord(
+                    0,
+                    new Baseline(columns, false, Map.of()),
+                    List.of(),
+                    "",
+                    trail,
+                    NamesById.NONE)),
             seen,
             trail);
     boolean isStored =
@@ -278,8 +323,10 @@ public final class SeenNames implements IdentifiedTable.Listener {
     String columns = ColumnHistory.listOf(table.columns());
     Baseline baseline = record.baseline();
     ColumnHistory history = seen.since(baseline.columns());
-    boolean isConfirmed = isConfirmed(record, seen);
     boolean isUnchanged = baseline.columns().equals(columns);
+    // The list of columns does not show an exchange in a database, or one that is moved back.
+    boolean isExchanged = isUnchanged && record.ids().differsFrom(seen.ofFormat());
+    boolean isConfirmed = isConfirmed(record, seen) && !isExchanged;
     boolean hasHistory = !history.knownNames().isEmpty();
     // The author of a view of Nyala has passed the checks of ALTER VIEW.
     boolean isChecked =
@@ -299,7 +346,8 @@ public final class SeenNames implements IdentifiedTable.Listener {
     }
     boolean isSpent =
         !isConfirmed
-            && ((isChecked && hasHistory)
+            && (isExchanged
+                || (isChecked && hasHistory)
                 || history.confirmedColumns().equals(record.spentConfirmation()));
     return new NameRecord(
         record.sequence(),
@@ -308,7 +356,8 @@ public final class SeenNames implements IdentifiedTable.Listener {
             : baseline,
         lookupColumns,
         isSpent ? history.confirmedColumns() : "",
-        trail);
+        trail,
+        record.ids().with(seen.ofFormat()));
   }
 
   /** Records a table that has no record yet. Its definition may be out of date. */
@@ -318,7 +367,7 @@ public final class SeenNames implements IdentifiedTable.Listener {
       RecordKey key = keyOf(identified);
       store.refresh(key);
       if (ownEntry(store.copiesOf(key), key).isEmpty()) {
-        record(identified, isLookup);
+        record(identified, ColumnHistory.unknown(table), isLookup);
         answers.invalidateAll();
       }
     }
@@ -328,8 +377,24 @@ public final class SeenNames implements IdentifiedTable.Listener {
    * Records a table's present definition. Throws {@link StoreUnavailableException} in an outage.
    */
   void record(IdentifiedTable identified, boolean isLookup) {
+    TableSnapshot stored = identified.table();
+    if (stored.isView() || ColumnRenames.readsByPosition(stored)) {
+      record(identified, ColumnHistory.unknown(stored), isLookup);
+      return;
+    }
+    QuerySnapshot snapshot = formats.openSnapshot();
+    snapshot
+        .table(stored.name())
+        .ifPresent(
+            table ->
+                record(
+                    pinnedIdentity(snapshot, table),
+                    historyOf(snapshot, table, isLookup).orElse(ColumnHistory.unknown(table)),
+                    isLookup));
+  }
+
+  private void record(IdentifiedTable identified, ColumnHistory history, boolean isLookup) {
     TableSnapshot table = identified.table();
-    ColumnHistory history = ColumnHistory.unknown(table);
     // Each start and each daily walk visits all protected tables, and few of them have changed.
     if (!table.isView()
         && compareWithCopies(new Sighting(keyOf(identified), table, history, isLookup), false)
@@ -339,6 +404,18 @@ public final class SeenNames implements IdentifiedTable.Listener {
     if (!compare(identified, history, isLookup).isStored()) {
       store.requireReachable(); // One damaged or oversized record must not hold up other tables.
     }
+  }
+
+  /** Returns a table with the columns of its format, which the metastore may lack. */
+  static IdentifiedTable pinnedIdentity(QuerySnapshot snapshot, TableSnapshot table) {
+    IdentifiedTable pinned = snapshot.pinnedTable(table).identified();
+    return new IdentifiedTable(table, pinned.createTime(), pinned.id());
+  }
+
+  /** Drops the record of a table that has no properties to confirm its columns. */
+  void forget(IdentifiedTable identified) {
+    store.delete(keyOf(identified));
+    answers.invalidateAll();
   }
 
   @Override
@@ -384,7 +461,8 @@ public final class SeenNames implements IdentifiedTable.Listener {
                   old.baseline(),
                   old.lookupColumns(),
                   old.spentConfirmation(),
-                  trail));
+                  trail,
+                  old.ids()));
       answers.invalidateAll();
     }
   }

@@ -158,7 +158,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     this.editors = editors;
     this.accessControl = new OwnRowsAccess(accessControl, catalog.metastore().systemTables());
     this.protectedTables = new ProtectedTables(accessControl);
-    this.seenNames = new SeenNames(accessControl, catalog.metastore());
+    this.seenNames = new SeenNames(accessControl, catalog, remoteAccess);
     this.storedData =
         new StoredDataAccess.Lookups(
             accessControl, catalog.metastore(), remoteAccess, fileServices);

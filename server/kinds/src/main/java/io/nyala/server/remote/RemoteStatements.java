@@ -44,8 +44,15 @@ public final class RemoteStatements {
           kind.onInScope(
               AlterTable.class,
               (scope, table, alter) ->
-                  AlterStatements.compileChange(
-                      registry, scope, changes.check(scope.context(), table, alter), alter));
+                  changes
+                      .compileConfirmation(scope.context(), table, alter)
+                      .orElseGet(
+                          () ->
+                              AlterStatements.compileChange(
+                                  registry,
+                                  scope,
+                                  changes.check(scope.context(), table, alter),
+                                  alter)));
           kind.useCommonHandlers(RemoteTableChanges.SUPPORTED_CHANGES);
           // The handlers of the statements about partitions answer that the table has none.
           kind.useCommonHandlers(

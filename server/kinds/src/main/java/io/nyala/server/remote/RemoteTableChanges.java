@@ -15,11 +15,15 @@ import io.nyala.planner.parser.AlterStatement.UnsetProperties;
 import io.nyala.planner.parser.AlterStatement.UnsetSerdeProperties;
 import io.nyala.planner.parser.DefinitionStatement;
 import io.nyala.server.access.RemoteTableAccess;
+import io.nyala.server.access.RenameAwareAccess;
 import io.nyala.server.ddl.table.TransactionalTypeChooser;
+import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
+import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.TableChangeEntry;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.RemoteTable;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TransactionalType;
@@ -31,6 +35,7 @@ import io.nyala.storage.remote.RemoteHandler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -58,6 +63,27 @@ record RemoteTableChanges(RemoteTableAccess remoteAccess, CatalogRouter router) 
           AddColumns.class,
           ReplaceColumns.class,
           ChangeColumn.class);
+
+  /** Compiles the confirmation of the columns of a connector's table, which stores no property. */
+  Optional<CompiledStatement> compileConfirmation(
+      StatementContext context, TableSnapshot table, AlterTable statement) {
+    if (router.isInMetastore(table.name())
+        || !(statement.change() instanceof SetProperties set)
+        || !set.properties().keySet().equals(Set.of(ColumnHistory.PROPERTY))) {
+      return Optional.empty();
+    }
+    context.requireOnAllColumns(AccessAction.SELECT, table);
+    if (!ColumnHistory.of(List.of(), Map.of(), set.properties()).confirms(table)) {
+      throw DdlErrors.failed(
+          "To confirm the columns of "
+              + table.name()
+              + ", list them as '"
+              + ColumnHistory.listOf(table.columns())
+              + "'");
+    }
+    return RenameAwareAccess.in(context.accessControl())
+        .map(renames -> CatalogStatementFactory.action(() -> renames.confirm(table.name())));
+  }
 
   /**
    * Checks that the change is supported and valid, and that the user is allowed to make it.

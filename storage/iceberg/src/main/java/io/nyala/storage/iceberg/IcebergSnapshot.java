@@ -241,9 +241,17 @@ public final class IcebergSnapshot {
 
   public ColumnHistory columnHistory() {
     return ColumnHistory.of(
-        metadata.schemas().stream().map(Schema::idToName).toList(),
-        metadata.schema().idToName(),
+        metadata.schemas().stream().map(this::namesById).toList(),
+        namesById(metadata.schema()),
         metadata.properties());
+  }
+
+  /** A table that is created again at the same location gives the same ids to other fields. */
+  private Map<String, String> namesById(Schema version) {
+    String table = Integer.toHexString(String.valueOf(metadata.uuid()).hashCode()) + ":";
+    Map<String, String> names = new HashMap<>();
+    version.idToName().forEach((id, name) -> names.put(table + id, name));
+    return names;
   }
 
   MetadataKey metadataKey() {

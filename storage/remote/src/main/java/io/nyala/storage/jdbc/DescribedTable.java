@@ -26,6 +26,7 @@ import java.util.Optional;
  * @param name the table's name in the remote database; empty if the table is defined by a query
  * @param source the text for the FROM clause, and the remote column that matches each declared
  *     column. If {@code table} declares no columns, all remote columns are listed
+ * @param remoteColumns all columns of the remote table or query, in their order
  * @param textRules tells which string comparisons of the remote database are known to compare
  *     bytes, and not to use a collation
  */
@@ -34,6 +35,7 @@ record DescribedTable(
     DatabaseLogin login,
     Optional<QualifiedTable> name,
     SourceTable source,
+    List<DatabaseColumn> remoteColumns,
     TextComparisonSupport textRules) {
 
   /** Asks the database for the table's columns. Interrupting the thread cancels the call. */
@@ -72,7 +74,8 @@ record DescribedTable(
     }
     SourceTable source =
         new SourceTable(from, table.columns().isEmpty() ? columns : matchColumns(table, columns));
-    return new DescribedTable(table, login, name, source, dialect.queryTextRules(connection));
+    return new DescribedTable(
+        table, login, name, source, columns, dialect.queryTextRules(connection));
   }
 
   /**

@@ -170,6 +170,20 @@ public final class JdbcHandler implements RemoteHandler {
     }
   }
 
+  @Override
+  public Map<Integer, String> columnsByPosition(RemoteTable table) {
+    DescribedTable described = describe(table);
+    Map<Integer, String> names = new HashMap<>();
+    for (int i = 0; i < table.columns().size(); i++) {
+      int position = described.remoteColumns().indexOf(described.source().columns().get(i));
+      // With a column mapping, several columns can show the same values.
+      while (names.putIfAbsent(position, table.columns().get(i).name()) != null) {
+        position += described.remoteColumns().size();
+      }
+    }
+    return names;
+  }
+
   DescribedTable describe(RemoteTable table) {
     return DescribedTable.of(table, logins.loginOf(table));
   }

@@ -148,6 +148,16 @@ public final class KafkaHandler implements RemoteHandler {
     return columns;
   }
 
+  @Override
+  public Map<Integer, String> columnsByPosition(RemoteTable definition) {
+    KafkaTable table = KafkaTable.of(definition);
+    Map<Integer, String> names = new HashMap<>();
+    if (valueFormat(table).isDelimited()) {
+      table.valueColumns().forEach(column -> names.put(names.size(), column.name()));
+    }
+    return names;
+  }
+
   private ValueFormat valueFormat(KafkaTable table) {
     return new ValueFormat(table, SchemaRegistry.of(table, clients, registrySchemas));
   }

@@ -91,6 +91,10 @@ final class ValueFormat {
     this.registry = registry;
   }
 
+  boolean isDelimited() {
+    return !isAvro() && storageFormat.kind() != StorageFormat.Kind.JSON;
+  }
+
   boolean isAvro() {
     return storageFormat.kind() == StorageFormat.Kind.AVRO;
   }

@@ -52,6 +52,12 @@ public interface RemoteHandler extends AutoCloseable {
   RemoteTable validateAndComplete(RemoteTable table);
 
   /**
+   * Returns the columns by the positions of their values on the server, which a rename keeps. Empty
+   * if each value carries its own name.
+   */
+  Map<Integer, String> columnsByPosition(RemoteTable table);
+
+  /**
    * Divides a scan into parts. Called for each run of a query. The parts together must contain all
    * rows that match the scan's pushed conditions, and may contain more.
    *

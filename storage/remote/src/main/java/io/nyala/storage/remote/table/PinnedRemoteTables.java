@@ -1,5 +1,6 @@
 package io.nyala.storage.remote.table;
 
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.RemoteTable;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableStatistics;
@@ -8,6 +9,7 @@ import io.nyala.storage.snapshot.PinnedTables;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.ScanRequest;
 import io.nyala.storage.split.SplitPlanner.PlannedSplits;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,6 +35,14 @@ record PinnedRemoteTables(QuerySnapshot query, RemoteTables tables) implements P
     return Optional.of(
         new TableStatistics(
             OptionalLong.of(rows), OptionalLong.of(rows * ASSUMED_ROW_BYTES), Map.of()));
+  }
+
+  /** Can ask the server, so the caller authorizes the table's owner first. */
+  @Override
+  public ColumnHistory columnHistory(TableSnapshot table) {
+    RemoteTable remote = RemoteTable.of(table);
+    return ColumnHistory.of(
+        List.of(), tables.handlerFor(remote).columnsByPosition(remote), table.parameters());
   }
 
   @Override

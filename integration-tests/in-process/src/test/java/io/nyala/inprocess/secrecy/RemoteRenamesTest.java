@@ -1,0 +1,182 @@
+package io.nyala.inprocess.secrecy;
+
+import static io.nyala.inprocess.secrecy.PolicyBindingTest.mask;
+import static io.nyala.inprocess.secrecy.PolicyBindingTest.maskItem;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nyala.engine.testing.InMemoryRecords;
+import io.nyala.inprocess.database.DatabaseLab;
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.RemoteTableKind;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.type.DataType;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.h2.tools.Server;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Protected columns of remote tables exchange their names. Runs with Ranger's engine and H2. */
+final class RemoteRenamesTest {
+  @TempDir static Path directory;
+  private static Server h2;
+  private static Connection database;
+  private static SelfServiceLab lab;
+  private static String url;
+  private static String login;
+  private static Runnable sweep;
+
+  @BeforeAll
+  static void start() throws Exception {
+    h2 = Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
+    String server = "127.0.0.1:" + h2.getPort();
+    url = "jdbc:h2:tcp://" + server + "/mem:renames";
+    database = DriverManager.getConnection(url, DatabaseLab.USER, DatabaseLab.PASSWORD);
+    Path store = directory.resolve("passwords.jceks");
+    DatabaseLab.writeStore(store);
+    login =
+        "'hive.sql.dbcp.username'='%s', 'hive.sql.dbcp.password.key'='db', 'hive.sql.dbcp.password.keystore'='jceks://file%s'"
+            .formatted(DatabaseLab.USER, store);
+    lab =
+        new SelfServiceLab(
+            directory,
+            false,
+            Map.of("nyala.remote.servers", "h2://" + server + ",kafka://" + server));
+    lab.server.serveRemoteDatabases(lab.services.enforcement().accessControl());
+    sweep = lab.driver.seenNames().share(new InMemoryRecords().connect(), Clock.systemUTC());
+    lab.run(
+        "admin",
+        "create connector shop type 'h2' url '" + url + "' with dcproperties (" + login + ")",
+        "create remote database live using shop with dbproperties ('connector.remoteDbName'='PUBLIC')",
+        "grant all on database default to user sam",
+        "grant all on database live to user sam");
+  }
+
+  @AfterAll
+  static void stop() throws SQLException {
+    lab.close();
+    database.close();
+    h2.stop();
+  }
+
+  private static void inDatabase(String sql) throws SQLException {
+    try (Statement statement = database.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
+  private static void create(String table) throws SQLException {
+    inDatabase(
+        "CREATE TABLE " + table + " (a varchar(9), b varchar(9)) AS SELECT 'open', 'secret'");
+  }
+
+  private static void declare(String table) throws SQLException {
+    create(table);
+    lab.run(
+        "admin",
+        "create external table %s (b string, a string) stored by jdbc tblproperties (%s, 'hive.sql.jdbc.url'='%s', 'hive.sql.table'='%s')"
+            .formatted(table, login, url, table));
+  }
+
+  private static void exchange(String table) throws SQLException {
+    for (String step : new String[] {"a TO c", "b TO a", "c TO b"}) {
+      inDatabase("ALTER TABLE " + table + " RENAME COLUMN " + step);
+    }
+  }
+
+  private static void protect(String path) {
+    lab.save("admin", mask(path, maskItem("sam", "MASK_NULL")));
+    sweep.run();
+  }
+
+  private static String confirm(String table, String columns) {
+    return "alter table %s set tblproperties ('nyala.policy.columns'='%s')"
+        .formatted(table, columns);
+  }
+
+  private static void assertClosed(String table) {
+    assertThat(lab.ask("sam", "select a from " + table).error())
+        .startsWith("ACCESS_DENIED")
+        .contains("was renamed");
+    assertThat(lab.ask("sam", confirm(table, "b,a")).error()).startsWith("ACCESS_DENIED");
+  }
+
+  @Test
+  void eachExchangeBelowADeclaredTableNeedsAConfirmation() throws SQLException {
+    declare("declared");
+    protect("default/declared/b");
+    exchange("declared");
+    assertClosed("declared");
+    assertThat(lab.run("admin", "select a from declared")).isEqualTo("[[secret]]");
+    lab.run("admin", confirm("declared", "b,a"));
+    assertThat(lab.run("sam", "select a, b from declared")).isEqualTo("[[secret, null]]");
+    exchange("declared");
+    assertClosed("declared");
+    lab.run(
+        "admin",
+        "alter table declared unset tblproperties ('nyala.policy.columns')",
+        confirm("declared", "b,a"));
+    assertThat(lab.run("sam", "select a, b from declared")).isEqualTo("[[open, null]]");
+  }
+
+  @Test
+  void anExchangeClosesAConnectorsTableBeforeTheCatalogNoticesIt() throws SQLException {
+    create("listed");
+    lab.server.storage().catalog().metastore().invalidateAll();
+    protect("live/listed/b");
+    exchange("listed");
+    assertClosed("live.listed");
+    lab.server.storage().catalog().metastore().invalidateAll();
+    assertClosed("live.listed");
+    assertThat(lab.ask("admin", confirm("live.listed", "a,b")).error()).contains("as 'b,a'");
+    lab.run("admin", confirm("live.listed", "b,a"));
+    assertThat(lab.run("sam", "select a, b from live.listed")).isEqualTo("[[secret, null]]");
+    exchange("listed");
+    assertClosed("live.listed");
+  }
+
+  @Test
+  void addedColumnsNeedNoConfirmationButARestrictedUserNeedsTheDatabasesAnswer()
+      throws SQLException {
+    declare("growing");
+    protect("default/growing/b");
+    inDatabase("ALTER TABLE growing ADD c int");
+    assertThat(lab.run("sam", "select a, b from growing")).isEqualTo("[[open, null]]");
+    inDatabase("DROP TABLE growing");
+    assertThat(lab.ask("sam", "select a from growing").error()).contains("cannot be asked");
+    lab.run("admin", "describe growing", "drop table growing");
+  }
+
+  @Test
+  void anExchangeInTheMetastoreClosesATopicOfDelimitedText() throws Exception {
+    lab.run("admin", "create external table topic (a string, b string)");
+    lab.server.alter(
+        "topic",
+        Map.of(
+            RemoteTableKind.HANDLER_PARAMETER,
+            RemoteTableKind.KAFKA.handlerClass(),
+            "kafka.topic",
+            "people",
+            "kafka.bootstrap.servers",
+            "127.0.0.1:" + h2.getPort(),
+            "kafka.serde.class",
+            "org.apache.hadoop.hive.serde2.OpenCSVSerde"));
+    protect("default/topic/b");
+    lab.run("sam", "explain select a from topic");
+    TableName name = new TableName("default", "topic");
+    List<Column> exchanged =
+        Stream.of("b", "a").map(each -> new Column(each, DataType.STRING, "")).toList();
+    lab.server.storage().editors().tableEditor().setColumns(name, "hive", exchanged, false, false);
+    lab.server.storage().catalog().invalidate(name);
+    assertClosed("topic");
+  }
+}
