@@ -299,7 +299,7 @@ class PostgresTablesTest {
             .allow("ann", "default/people")
             .rowFilter("ann", "default.people", "id IN (SELECT id FROM default.permitted_ids)");
     assertThat(lab.server.client("ann", policies).ask("SELECT * FROM people").error())
-        .contains("in another server cannot be used")
+        .contains("A row filter or mask cannot read a table")
         .doesNotContain("permitted_ids");
   }
 

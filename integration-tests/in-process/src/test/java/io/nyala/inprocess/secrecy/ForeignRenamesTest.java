@@ -159,6 +159,9 @@ final class ForeignRenamesTest {
     renameInIceberg(table, "a", "c");
     renameInIceberg(table, "b", "a");
     renameInIceberg(table, "c", "b");
+    if (table.endsWith("a")) {
+      lab.run("admin", "select * from " + table);
+    }
     org.apache.iceberg.Table iceberg = lab.server.icebergTable(table);
     iceberg.updateSchema().moveFirst(first).commit();
     iceberg.newAppend().commit();
@@ -169,7 +172,7 @@ final class ForeignRenamesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "b"})
-  void anExchangeOutlastsExpiredSchemasAlsoIfNobodyHasReadTheTable(String first) {
+  void anExchangeOutlastsExpiredSchemasAndAnEarlierConfirmation(String first) {
     String table = "expired_" + first;
     create(table, "stored by iceberg");
     lab.save("admin", mask("default/" + table + "/b", maskItem("sam", "MASK_NULL")));

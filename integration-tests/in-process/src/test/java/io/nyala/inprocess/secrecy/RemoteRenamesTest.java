@@ -1,5 +1,6 @@
 package io.nyala.inprocess.secrecy;
 
+import static io.nyala.inprocess.secrecy.PolicyBindingTest.denial;
 import static io.nyala.inprocess.secrecy.PolicyBindingTest.mask;
 import static io.nyala.inprocess.secrecy.PolicyBindingTest.maskItem;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -142,6 +143,52 @@ final class RemoteRenamesTest {
     assertThat(lab.run("sam", "select a, b from live.listed")).isEqualTo("[[secret, null]]");
     exchange("listed");
     assertClosed("live.listed");
+  }
+
+  @Test
+  void aPolicyOnAllTablesMustFollowARename() throws SQLException {
+    inDatabase("CREATE TABLE staff (id int, ssn varchar(9))");
+    lab.server.storage().catalog().metastore().invalidateAll();
+    lab.save("admin", denial("live/*/ssn", "sam"));
+    sweep.run();
+    inDatabase("ALTER TABLE staff RENAME COLUMN ssn TO tax_id");
+    lab.server.storage().catalog().metastore().invalidateAll();
+    assertThat(lab.ask("sam", "select tax_id from live.staff").error()).contains("was renamed");
+  }
+
+  @Test
+  void aConfirmationNamesAMissingColumnThatStillHasAPolicy() throws SQLException {
+    create("shrunk");
+    protect("live/shrunk/b");
+    inDatabase("ALTER TABLE shrunk DROP COLUMN b");
+    lab.server.storage().catalog().metastore().invalidateAll();
+    assertThat(lab.ask("admin", confirm("live.shrunk", "a")).error()).contains("it lacks b");
+  }
+
+  @Test
+  void aFilterDoesNotPassToAnUndeclaredColumn() throws SQLException {
+    declare("narrow");
+    inDatabase("ALTER TABLE narrow ADD other varchar(9) DEFAULT 'x'");
+    lab.run("admin", "create row filter on narrow to user sam using (a = 'x')");
+    assertThat(lab.run("sam", "select b from narrow")).isEqualTo("[]");
+    inDatabase("ALTER TABLE narrow RENAME COLUMN a TO old");
+    inDatabase("ALTER TABLE narrow RENAME COLUMN other TO a");
+    assertClosed("narrow");
+  }
+
+  @Test
+  void aRepeatedQueryNoticesAnExchangeInALookupTable() throws SQLException {
+    declare("allowed");
+    lab.run(
+        "admin",
+        "create table guarded as select 'secret' v",
+        "grant select on table guarded to user hana",
+        "create row filter on guarded to user hana using (v in (select a from default.allowed))");
+    for (int i = 0; i < 3; i++) {
+      assertThat(lab.run("hana", "select v from guarded")).isEqualTo("[]");
+    }
+    exchange("allowed");
+    assertThat(lab.ask("hana", "select v from guarded").error()).contains("was renamed");
   }
 
   @Test

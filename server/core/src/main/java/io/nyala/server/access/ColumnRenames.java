@@ -62,7 +62,7 @@ record ColumnRenames(
         table, former, history.reusedNames(), seen.record().baseline().widenedNames(history));
   }
 
-  private static Set<String> missingColumns(
+  static Set<String> missingColumns(
       AccessControl policies, TableSnapshot table, Set<String> present) {
     Set<String> missing = new HashSet<>(new TableTags(table.parameters()).taggedColumns());
     missing.removeAll(present);
@@ -72,7 +72,7 @@ record ColumnRenames(
     return missing;
   }
 
-  private static Set<String> namesOf(List<Column> columns) {
+  static Set<String> namesOf(List<Column> columns) {
     return columns.stream().map(Column::name).collect(Collectors.toSet());
   }
 

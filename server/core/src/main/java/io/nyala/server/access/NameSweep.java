@@ -126,11 +126,23 @@ final class NameSweep implements Runnable {
                 .filter(isWanted);
     if (catalog.router().isInMetastore(new TableName(database, ""))) {
       catalog.watch().forEach(database, wanted.get().map(TableName::table).toList(), visitor);
-    } else {
-      wanted
-          .get()
-          .forEach(
-              name -> catalog.cachedTable(name).map(CachedTable::identified).ifPresent(visitor));
+    } else if (names.targets().hasDatabase(database)) {
+      try {
+        wanted
+            .get()
+            .filter(name -> !names.targets().of(name).isEmpty())
+            .forEach(name -> visitForeign(name, visitor));
+      } catch (NyalaException e) {
+        LOG.warn("Cannot record the protected tables of {}: {}", database, e.getMessage());
+      }
+    }
+  }
+
+  private void visitForeign(TableName name, Consumer<IdentifiedTable> visitor) {
+    try {
+      catalog.cachedTable(name).map(CachedTable::identified).ifPresent(visitor);
+    } catch (NyalaException e) {
+      LOG.warn("Cannot record the protected table {}: {}", name, e.getMessage());
     }
   }
 

@@ -148,7 +148,23 @@ public final class RenameAwareAccess implements AccessControlWrapper {
 
   /** Takes the present columns of a connector's table as those that the policies mean. */
   public void confirm(TableName name) {
-    sourceOf(name).ifPresent(source -> names.forget(source.identified()));
+    Source source = sourceOf(name).orElseThrow();
+    TableSnapshot table = source.identified().table();
+    Set<String> missing =
+        ColumnRenames.missingColumns(delegate, table, ColumnRenames.namesOf(table.columns()));
+    if (source.history().isEmpty() || !missing.isEmpty()) {
+      throw new NyalaException(
+          ErrorCode.DDL_FAILED,
+          "The columns of "
+              + name
+              + " cannot be confirmed: "
+              + (missing.isEmpty()
+                  ? REMOTE_REASON
+                  : "it lacks "
+                      + String.join(", ", missing)
+                      + ". Remove these names from its policies and tags"));
+    }
+    names.forget(source.identified());
     record(name);
   }
 

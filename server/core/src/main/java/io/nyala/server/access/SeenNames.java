@@ -15,6 +15,7 @@ import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessControl;
@@ -126,7 +127,7 @@ public final class SeenNames implements IdentifiedTable.Listener {
 
   /**
    * Returns the history that a table's format keeps. A database is asked only about the tables on
-   * which rules depend, with the rights of the table's owner.
+   * which rules can depend, with the rights of the table's owner.
    *
    * @return empty if a remote table cannot be used
    */
@@ -135,7 +136,7 @@ public final class SeenNames implements IdentifiedTable.Listener {
       return Optional.of(
           table.isView() ? ColumnHistory.unknown(table) : snapshot.columnHistory(table));
     }
-    if (!isLookup && !targets().concerns(table)) {
+    if (!isLookup && targets().of(table.name()).isEmpty() && !targets().concerns(table)) {
       return Optional.of(ColumnHistory.unknown(table));
     }
     try {
@@ -144,6 +145,9 @@ public final class SeenNames implements IdentifiedTable.Listener {
       }
       return Optional.of(snapshot.columnHistory(table));
     } catch (NyalaException e) {
+      if (e.code() == ErrorCode.CANCELED) {
+        throw e;
+      }
       LOG.warn("Cannot look for renamed columns of {}: {}", table.name(), e.getMessage());
       return Optional.empty();
     }
@@ -325,8 +329,8 @@ public final class SeenNames implements IdentifiedTable.Listener {
     ColumnHistory history = seen.since(baseline.columns());
     boolean isUnchanged = baseline.columns().equals(columns);
     // The list of columns does not show an exchange in a database, or one that is moved back.
-    boolean isExchanged = isUnchanged && record.ids().differsFrom(seen.ofFormat());
-    boolean isConfirmed = isConfirmed(record, seen) && !isExchanged;
+    boolean isRenamed = record.ids().differsFrom(seen.ofFormat());
+    boolean isConfirmed = isConfirmed(record, seen) && !(isUnchanged && isRenamed);
     boolean hasHistory = !history.knownNames().isEmpty();
     // The author of a view of Nyala has passed the checks of ALTER VIEW.
     boolean isChecked =
@@ -346,7 +350,7 @@ public final class SeenNames implements IdentifiedTable.Listener {
     }
     boolean isSpent =
         !isConfirmed
-            && (isExchanged
+            && (isRenamed
                 || (isChecked && hasHistory)
                 || history.confirmedColumns().equals(record.spentConfirmation()));
     return new NameRecord(

@@ -61,6 +61,11 @@ final class TargetIndex {
                         .anyMatch(column -> TagMatch.matchesName(pattern, column.name())));
   }
 
+  boolean hasDatabase(String database) {
+    return byName.keySet().stream()
+        .anyMatch(name -> TagMatch.matchesName(name.database(), database));
+  }
+
   boolean isLookup(TableName name) {
     return of(name).stream().anyMatch(target -> target.use() == PolicyTarget.Use.LOOKUP);
   }

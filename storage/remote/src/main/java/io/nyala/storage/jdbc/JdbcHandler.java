@@ -181,6 +181,10 @@ public final class JdbcHandler implements RemoteHandler {
         position += described.remoteColumns().size();
       }
     }
+    for (int i = 0; i < described.remoteColumns().size(); i++) {
+      String name = described.remoteColumns().get(i).name().toLowerCase(Locale.ROOT);
+      names.putIfAbsent(i, names.containsValue(name) ? name + " (undeclared)" : name);
+    }
     return names;
   }
 

@@ -176,6 +176,9 @@ final class PolicyExpressions {
   /** Refuses a subquery that reads a name which has passed to another column. */
   private void requireSameColumns(TableUse lookup) {
     PlannerContext context = analysisContext.plannerContext();
+    if (context.catalog().table(lookup.table()).flatMap(TableSnapshot::remoteKind).isPresent()) {
+      analysisContext.accessTracker().markPlanNotReusable(); // The catalog shows no rename there.
+    }
     if (context.accessControl().reusedColumns(lookup.table()).stream()
         .anyMatch(lookup.referencedColumns()::contains)) {
       log.error(
