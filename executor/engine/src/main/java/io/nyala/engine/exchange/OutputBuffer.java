@@ -425,7 +425,7 @@ public final class OutputBuffer implements TaskOutput {
     completions.forEach(Runnable::run);
   }
 
-  @Override
+  /** Returns whether no consumer needs more pages, so that the task may stop. */
   public boolean isAbandoned() {
     synchronized (lock) {
       // Drivers ask several times for each batch, so this loop is not a stream.
@@ -438,7 +438,7 @@ public final class OutputBuffer implements TaskOutput {
     }
   }
 
-  @Override
+  /** Declares that the last page has been added. */
   public void setNoMorePages() {
     List<Runnable> completions = new ArrayList<>();
     synchronized (lock) {

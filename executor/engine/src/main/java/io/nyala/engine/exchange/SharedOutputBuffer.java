@@ -335,14 +335,14 @@ public final class SharedOutputBuffer implements TaskOutput {
     completions.forEach(Runnable::run);
   }
 
-  @Override
+  /** Returns whether no consumer needs more pages, so that the task may stop. */
   public boolean isAbandoned() {
     synchronized (lock) {
       return closed;
     }
   }
 
-  @Override
+  /** Declares that the last page has been added. */
   public void setNoMorePages() {
     List<Runnable> completions = new ArrayList<>();
     synchronized (lock) {

@@ -22,12 +22,6 @@ public sealed interface TaskOutput extends AutoCloseable permits OutputBuffer, S
   /** Records that the consumer of the partition needs no more pages. */
   void abandon(int partition);
 
-  /** Returns whether no consumer needs more pages, so that the task may stop. */
-  boolean isAbandoned();
-
-  /** Declares that the last page has been added. */
-  void setNoMorePages();
-
   /** Fails all waiting and later fetches with the reason, and frees all pages. */
   void fail(NyalaException reason);
 

@@ -52,7 +52,7 @@ public final class PrivilegeStore {
   private static final Set<String> RESERVED_ROLES = Set.of("all", "default", "none");
 
   private final List<Object> objectLocks = Stream.generate(Object::new).limit(256).toList();
-  private volatile PolicyWriteJournal journal = PolicyWriteJournal.inMemory();
+  private volatile PolicyWriteJournal journal = PolicyWriteJournal.NONE;
   private final RightsChangeAudit audit;
 
   private final PolicyAdminClient adminClient;

@@ -3,24 +3,19 @@ package io.nyala.storage.hdfs;
 import io.nyala.spi.error.NyalaException;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.hadoop.fs.Path;
 
 /**
  * The outcome of {@link UserFiles#remove}.
  *
- * @param trashed the places in the trash to which files and directories were moved
  * @param hasSpared whether files were kept because they have another owner
  * @param leftovers what could only be hidden; the caller must {@linkplain UserFiles#removeHidden
  *     remove} it later
  * @param failures the reasons why other files are still in place
  */
 public record Removal(
-    List<Path> trashed,
-    boolean hasSpared,
-    List<HiddenDirectory> leftovers,
-    List<NyalaException> failures) {
+    boolean hasSpared, List<HiddenDirectory> leftovers, List<NyalaException> failures) {
   public Removal {
-    trashed = List.copyOf(trashed);
+
     leftovers = List.copyOf(leftovers);
     failures = List.copyOf(failures);
   }

@@ -289,9 +289,8 @@ public final class UserFiles {
       others = otherOwnersByDirectory(directories, isOwn);
     } catch (NyalaException e) {
       LOG.warn("Keeping {}, whose owners are unknown: {}", directories, e.getMessage());
-      return new Removal(List.of(), false, List.of(), List.of(e));
+      return new Removal(false, List.of(), List.of(e));
     }
-    List<Path> trashed = new ArrayList<>();
     List<HiddenDirectory> leftovers = new ArrayList<>();
     List<NyalaException> failures = new ArrayList<>();
     for (Path directory : directories) {
@@ -299,14 +298,14 @@ public final class UserFiles {
         for (Path part :
             partsWithout(
                 directory, others.getOrDefault(directory, List.of()), /* isRoot= */ true)) {
-          removeWhole(part, purge, trashed, leftovers);
+          removeWhole(part, purge, leftovers);
         }
       } catch (NyalaException e) {
         LOG.warn("Cannot remove {} completely: {}", directory, e.getMessage());
         failures.add(e);
       }
     }
-    return new Removal(trashed, !others.isEmpty(), leftovers, failures);
+    return new Removal(!others.isEmpty(), leftovers, failures);
   }
 
   /**
@@ -350,8 +349,7 @@ public final class UserFiles {
     return MountTable.directoryContains(directory.toUri().getPath(), path.toUri().getPath());
   }
 
-  private void removeWhole(
-      Path path, boolean purge, List<Path> trashed, List<HiddenDirectory> leftovers) {
+  private void removeWhole(Path path, boolean purge, List<HiddenDirectory> leftovers) {
     if (hdfs.statusOrNull(path) == null) {
       return;
     }
@@ -363,9 +361,7 @@ public final class UserFiles {
     Path hidden = new Path(path.getParent(), ".nyala-dropped-" + UUID.randomUUID());
     HiddenDirectory leftover = new HiddenDirectory(hdfs.user(), hidden, purge);
     try {
-      Optional<Path> place = purge ? Optional.empty() : moveToTrash(path);
-      if (place.isPresent()) {
-        trashed.add(place.get());
+      if (!purge && moveToTrash(path).isPresent()) {
         return;
       }
     } catch (NyalaException e) { // The move may have succeeded although it reported an error.

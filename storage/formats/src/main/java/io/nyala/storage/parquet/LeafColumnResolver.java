@@ -3,7 +3,6 @@ package io.nyala.storage.parquet;
 import io.nyala.spi.source.NestedColumnSelection;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.StructType;
-import io.nyala.spi.type.PhysicalKind;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.storage.parquet.page.LeafColumnFormat;
@@ -293,13 +292,7 @@ final class LeafColumnResolver {
       path.add(current.getName());
     }
     ColumnDescriptor descriptor = schema.getColumnDescription(path.toArray(new String[0]));
-    PhysicalKind kind =
-        switch (current.asPrimitiveType().getPrimitiveTypeName()) {
-          case BOOLEAN, INT32, INT64 -> PhysicalKind.LONG;
-          case FLOAT, DOUBLE -> PhysicalKind.DOUBLE;
-          default -> PhysicalKind.BYTES;
-        };
-    return addLeaf(descriptor, UnaryOperator.identity(), kind, 0);
+    return addLeaf(descriptor, UnaryOperator.identity(), 0);
   }
 
   /**
@@ -327,9 +320,7 @@ final class LeafColumnResolver {
     }
     ColumnDescriptor descriptor =
         schema.getColumnDescription(position.path().toArray(new String[0]));
-    int number =
-        addLeaf(
-            descriptor, conversion, tableType.physical(), position.minDefinitionLevelInVector());
+    int number = addLeaf(descriptor, conversion, position.minDefinitionLevelInVector());
     return new NestedTypeNode.Leaf(
         position.repetitionLevel(), position.minDefinitionLevelInVector(), number);
   }
@@ -337,7 +328,6 @@ final class LeafColumnResolver {
   private int addLeaf(
       ColumnDescriptor descriptor,
       UnaryOperator<FlatVector> conversion,
-      PhysicalKind kind,
       int minDefinitionLevelInVector) {
     PrimitiveType type = descriptor.getPrimitiveType();
     LeafColumnFormat leafFormat =
@@ -346,8 +336,7 @@ final class LeafColumnResolver {
             type.getTypeLength(),
             descriptor.getMaxRepetitionLevel(),
             descriptor.getMaxDefinitionLevel(),
-            conversion,
-            kind);
+            conversion);
     leaves.add(
         new FileColumn.Leaf(
             descriptor, leafFormat, minDefinitionLevelInVector, new PageBuffer(arrays)));

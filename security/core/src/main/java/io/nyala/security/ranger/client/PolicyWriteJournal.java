@@ -2,8 +2,6 @@ package io.nyala.security.ranger.client;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 
 /**
@@ -11,6 +9,16 @@ import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
  * methods block, and throw if the journal cannot be reached.
  */
 public interface PolicyWriteJournal {
+  /** The journal of a process outside a cluster. It keeps nothing, because nobody would read it. */
+  PolicyWriteJournal NONE =
+      new PolicyWriteJournal() {
+        @Override
+        public void add(PendingWrite write) {}
+
+        @Override
+        public void remove(PendingWrite write) {}
+      };
+
   /**
    * The update or deletion of a policy. Its JSON is a stored format.
    *
@@ -30,27 +38,4 @@ public interface PolicyWriteJournal {
   void add(PendingWrite write);
 
   void remove(PendingWrite write);
-
-  List<PendingWrite> list();
-
-  /** Returns a journal for a process outside a cluster. */
-  static PolicyWriteJournal inMemory() {
-    Set<PendingWrite> writes = ConcurrentHashMap.newKeySet();
-    return new PolicyWriteJournal() {
-      @Override
-      public void add(PendingWrite write) {
-        writes.add(write);
-      }
-
-      @Override
-      public void remove(PendingWrite write) {
-        writes.remove(write);
-      }
-
-      @Override
-      public List<PendingWrite> list() {
-        return List.copyOf(writes);
-      }
-    };
-  }
 }

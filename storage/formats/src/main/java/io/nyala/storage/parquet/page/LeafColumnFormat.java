@@ -1,6 +1,5 @@
 package io.nyala.storage.parquet.page;
 
-import io.nyala.spi.type.PhysicalKind;
 import io.nyala.spi.vector.FlatVector;
 import java.util.function.UnaryOperator;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
@@ -18,12 +17,10 @@ import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
  *     LongVector} for BOOLEAN, INT32 and INT64, and a {@code DoubleVector} for FLOAT and DOUBLE.
  *     For other types the input is a {@code BytesVector} with padding after the last byte. For
  *     dictionary-encoded pages, the conversion is applied only once, to the dictionary
- * @param convertedKind the in-memory representation of the converted values, such as LONG or BYTES
  */
 public record LeafColumnFormat(
     PrimitiveTypeName type,
     int fixedLengthBytes,
     int maxRepetitionLevel,
     int maxDefinitionLevel,
-    UnaryOperator<FlatVector> conversion,
-    PhysicalKind convertedKind) {}
+    UnaryOperator<FlatVector> conversion) {}

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.spi.memory.IdleArrays;
-import io.nyala.spi.type.PhysicalKind;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
@@ -40,7 +39,7 @@ class PageDecoderTest {
 
   private static LeafColumnFormat shape(int maxDefinition) {
     return new LeafColumnFormat(
-        PrimitiveTypeName.INT64, 0, 0, maxDefinition, UnaryOperator.identity(), PhysicalKind.LONG);
+        PrimitiveTypeName.INT64, 0, 0, maxDefinition, UnaryOperator.identity());
   }
 
   private static DataPage page(int values, int[] levels, boolean compressed, byte[] bytes) {
@@ -106,8 +105,7 @@ class PageDecoderTest {
   @Test
   void stringsThatGoOnFromThePageBefore() throws IOException {
     LeafColumnFormat shape =
-        new LeafColumnFormat(
-            PrimitiveTypeName.BINARY, 0, 0, 0, UnaryOperator.identity(), PhysicalKind.BYTES);
+        new LeafColumnFormat(PrimitiveTypeName.BINARY, 0, 0, 0, UnaryOperator.identity());
     List<DataPage> pages =
         List.of(
             strings(0, new int[] {0, 5}, "plane", "t"),
