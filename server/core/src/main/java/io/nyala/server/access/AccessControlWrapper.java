@@ -19,7 +19,7 @@ import java.util.Set;
 /**
  * An {@link AccessControl} that wraps another {@code AccessControl} and adds a rule. Methods that
  * make no access decision are forwarded by default. Methods that make a decision have no default,
- * so that every wrapper must implement each of them.
+ * so that every wrapper must implement each of them, unless it is a {@link PassThroughAccess}.
  */
 public interface AccessControlWrapper extends AccessControl {
   AccessControl delegate();

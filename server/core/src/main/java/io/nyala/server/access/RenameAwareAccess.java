@@ -17,7 +17,6 @@ import io.nyala.spi.security.TablePolicy;
 import io.nyala.storage.metastore.IdentifiedTable;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.snapshot.QuerySnapshot;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +32,7 @@ import java.util.stream.Stream;
  * Refuses a table to the users whose restrictions have not followed a rename of the table or of its
  * columns. Also applies the tags in table parameters. An instance serves one statement.
  */
-public final class RenameAwareAccess implements AccessControlWrapper {
+public final class RenameAwareAccess implements PassThroughAccess {
   private static final String COLUMN_REASON =
       "a protected column was renamed or is missing. Ask the table's administrator to move its policies and tags to the new name. If they are right, the administrator lists the present columns in the table property "
           + ColumnHistory.PROPERTY;
@@ -246,26 +245,6 @@ public final class RenameAwareAccess implements AccessControlWrapper {
   @Override
   public AccessControl delegate() {
     return delegate;
-  }
-
-  @Override
-  public void require(AccessContext context, Collection<AccessRequest> requests) {
-    delegate.require(context, requests);
-  }
-
-  @Override
-  public boolean isAllowed(AccessContext context, AccessRequest request) {
-    return delegate.isAllowed(context, request);
-  }
-
-  @Override
-  public boolean isVisible(AccessContext context, SecurableObject object) {
-    return delegate.isVisible(context, object);
-  }
-
-  @Override
-  public <T extends SecurableObject> List<T> filterVisible(AccessContext context, List<T> objects) {
-    return delegate.filterVisible(context, objects);
   }
 
   @Override

@@ -5,7 +5,6 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessRequest;
-import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
@@ -22,7 +21,7 @@ import java.util.function.BiPredicate;
  */
 public record RestrictionReportingAccess(
     AccessControl delegate, CostMeter meter, BiPredicate<TableObject, List<String>> isProtected)
-    implements AccessControlWrapper {
+    implements PassThroughAccess {
   @Override
   public void require(AccessContext context, Collection<AccessRequest> requests) {
     requests.forEach(request -> meter.reach().addObject(request.object()));
@@ -43,16 +42,6 @@ public record RestrictionReportingAccess(
       reportRestriction(column.database());
     }
     return isAllowed;
-  }
-
-  @Override
-  public boolean isVisible(AccessContext context, SecurableObject object) {
-    return delegate.isVisible(context, object);
-  }
-
-  @Override
-  public <T extends SecurableObject> List<T> filterVisible(AccessContext context, List<T> objects) {
-    return delegate.filterVisible(context, objects);
   }
 
   @Override

@@ -12,7 +12,6 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessRequest;
-import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.security.TablePolicy;
@@ -40,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * file, or by a path that nobody has authorized. Cached plans and running queries ask again. Only
  * the first question about a table uses the statement's snapshot, so other threads may repeat it.
  */
-public final class StoredDataAccess implements AccessControlWrapper {
+public final class StoredDataAccess implements PassThroughAccess {
   private static final Logger LOG = LoggerFactory.getLogger(StoredDataAccess.class);
   private static final String WAITING_REASON =
       "another table on its directory would show its rows to a user who may not read them. Move the rows to another location, or have that table dropped or its owner granted SELECT; the coordinator's log names it";
@@ -285,20 +284,5 @@ public final class StoredDataAccess implements AccessControlWrapper {
 
   private static int rankOf(TableSnapshot table) {
     return SharingMark.of(table.parameters()).rank();
-  }
-
-  @Override
-  public boolean isAllowed(AccessContext context, AccessRequest request) {
-    return delegate.isAllowed(context, request);
-  }
-
-  @Override
-  public boolean isVisible(AccessContext context, SecurableObject object) {
-    return delegate.isVisible(context, object);
-  }
-
-  @Override
-  public <T extends SecurableObject> List<T> filterVisible(AccessContext context, List<T> objects) {
-    return delegate.filterVisible(context, objects);
   }
 }

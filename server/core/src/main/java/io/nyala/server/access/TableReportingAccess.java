@@ -5,11 +5,8 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessRequest;
-import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.InTable;
-import io.nyala.spi.security.TablePolicy;
 import java.util.Collection;
-import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
@@ -21,7 +18,7 @@ import java.util.function.BiConsumer;
  */
 public record TableReportingAccess(
     AccessControl delegate, BiConsumer<AccessAction, TableName> onPrivilegeChecked)
-    implements AccessControlWrapper {
+    implements PassThroughAccess {
   @Override
   public void require(AccessContext context, Collection<AccessRequest> requests) {
     delegate.require(context, requests);
@@ -30,26 +27,5 @@ public record TableReportingAccess(
         onPrivilegeChecked.accept(request.action(), member.tableName());
       }
     }
-  }
-
-  @Override
-  public boolean isAllowed(AccessContext context, AccessRequest request) {
-    return delegate.isAllowed(context, request);
-  }
-
-  @Override
-  public boolean isVisible(AccessContext context, SecurableObject object) {
-    return delegate.isVisible(context, object);
-  }
-
-  @Override
-  public <T extends SecurableObject> List<T> filterVisible(AccessContext context, List<T> objects) {
-    return delegate.filterVisible(context, objects);
-  }
-
-  @Override
-  public TablePolicy tablePolicy(
-      AccessContext context, String database, String table, List<String> columns) {
-    return delegate.tablePolicy(context, database, table, columns);
   }
 }
