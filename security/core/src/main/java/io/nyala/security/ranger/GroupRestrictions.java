@@ -63,12 +63,7 @@ record GroupRestrictions(List<RangerPolicy> policies, @Nullable ServiceTags impo
   }
 
   private static boolean dependsOnGroups(RangerPolicy policy, Set<String> rolesOfGroups) {
-    return Stream.of(
-                policy.getDenyPolicyItems(),
-                policy.getAllowExceptions(),
-                policy.getRowFilterPolicyItems(),
-                policy.getDataMaskPolicyItems())
-            .flatMap(List::stream)
+    return PolicyJson.restrictionItemsOf(policy)
             .anyMatch(
                 item ->
                     !item.getGroups().stream().allMatch(RangerPolicyEngine.GROUP_PUBLIC::equals)

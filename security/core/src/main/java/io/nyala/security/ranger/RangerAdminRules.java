@@ -29,7 +29,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
-import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 import org.apache.ranger.plugin.model.RangerRole;
 import org.apache.ranger.plugin.util.GrantRevokeRequest;
@@ -103,12 +102,7 @@ record RangerAdminRules(PrivilegeStore store, RightsChangeAudit audit, UserIdent
   }
 
   private static boolean restrictsAny(RangerPolicy policy, Set<String> roles) {
-    return Stream.<List<? extends RangerPolicyItem>>of(
-            policy.getDenyPolicyItems(),
-            policy.getAllowExceptions(),
-            policy.getRowFilterPolicyItems(),
-            policy.getDataMaskPolicyItems())
-        .flatMap(List::stream)
+    return PolicyJson.restrictionItemsOf(policy)
         .anyMatch(item -> item.getRoles().stream().anyMatch(roles::contains));
   }
 

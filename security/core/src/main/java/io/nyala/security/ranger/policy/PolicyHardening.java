@@ -294,12 +294,7 @@ public final class PolicyHardening {
 
   /** Returns whether a denial, an exception from a grant, a row filter or a mask names owners. */
   public static boolean restrictsOwner(RangerPolicy policy) {
-    return Stream.of(
-            policy.getDenyPolicyItems(),
-            policy.getAllowExceptions(),
-            policy.getRowFilterPolicyItems(),
-            policy.getDataMaskPolicyItems())
-        .flatMap(List::stream)
+    return PolicyJson.restrictionItemsOf(policy)
         .anyMatch(item -> item.getUsers().contains(OWNER_PLACEHOLDER));
   }
 

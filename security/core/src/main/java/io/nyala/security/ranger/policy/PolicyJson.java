@@ -140,6 +140,16 @@ public final class PolicyJson {
         .flatMap(List::stream);
   }
 
+  /** Returns the denials, exceptions from grants, row filters and masks of a policy. */
+  public static Stream<RangerPolicyItem> restrictionItemsOf(RangerPolicy policy) {
+    return Stream.<List<? extends RangerPolicyItem>>of(
+            policy.getDenyPolicyItems(),
+            policy.getAllowExceptions(),
+            policy.getRowFilterPolicyItems(),
+            policy.getDataMaskPolicyItems())
+        .flatMap(List::stream);
+  }
+
   /** Returns the conditions of a policy and of its items. */
   public static Stream<RangerPolicyItemCondition> allConditionsOf(RangerPolicy policy) {
     return Stream.concat(

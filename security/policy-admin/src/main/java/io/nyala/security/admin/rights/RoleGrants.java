@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
-import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
 import org.apache.ranger.plugin.model.RangerRole;
 import org.apache.ranger.plugin.model.RangerRole.RoleMember;
 import org.apache.ranger.plugin.util.GrantRevokeRoleRequest;
@@ -91,14 +90,7 @@ public final class RoleGrants {
     }
     return allPolicies()
         .filter(policy -> DelegatedAuthors.authorOf(policy).isEmpty())
-        .flatMap(
-            policy ->
-                Stream.<List<? extends RangerPolicyItem>>of(
-                    policy.getDenyPolicyItems(),
-                    policy.getAllowExceptions(),
-                    policy.getRowFilterPolicyItems(),
-                    policy.getDataMaskPolicyItems()))
-        .flatMap(List::stream)
+        .flatMap(PolicyJson::restrictionItemsOf)
         .anyMatch(item -> item.getRoles().stream().anyMatch(affectedRoles::contains));
   }
 

@@ -90,13 +90,8 @@ final class PolicyValidation {
       throw PolicyAdminException.invalidRequest(
           "The policy contains a null resource or resource value. Remove the null");
     }
-    List<RangerPolicyItem> items = new ArrayList<>(policy.getPolicyItems());
-    items.addAll(policy.getDenyPolicyItems());
-    items.addAll(policy.getAllowExceptions());
-    items.addAll(policy.getDenyExceptions());
-    items.addAll(policy.getDataMaskPolicyItems());
-    items.addAll(policy.getRowFilterPolicyItems());
-    if (items.stream().anyMatch(PolicyValidation::hasNull) || hasNull(policy.getConditions())) {
+    if (PolicyJson.allItemsOf(policy).anyMatch(PolicyValidation::hasNull)
+        || hasNull(policy.getConditions())) {
       throw PolicyAdminException.invalidRequest(
           "The policy contains a null item, user, group, role, access or condition. Remove the"
               + " null from its list");
