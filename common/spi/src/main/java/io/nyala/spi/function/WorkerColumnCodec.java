@@ -182,6 +182,11 @@ public final class WorkerColumnCodec {
     };
   }
 
+  /** Reads a flag, and a BOOLEAN column if the flag is set. Returns null if it is not set. */
+  public static @Nullable LongVector readOptionalFlags(WireReader in, int count) {
+    return in.readBoolean() ? (LongVector) read(in, DataType.BOOLEAN, count) : null;
+  }
+
   private static RangeVector readArraysOrMaps(
       WireReader in, DataType type, boolean @Nullable [] nulls, int count) {
     long[] valuesAsLongs = readLongs(in, count, INT_BYTES);

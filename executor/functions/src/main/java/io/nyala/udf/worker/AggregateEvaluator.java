@@ -61,10 +61,7 @@ final class AggregateEvaluator implements Evaluator {
   @Override
   public void evaluate(WireReader rows, WireWriter values) throws HiveException {
     int count = rows.readNonNegativeInt();
-    LongVector groupEnds =
-        rows.readBoolean()
-            ? (LongVector) WorkerColumnCodec.read(rows, DataType.BOOLEAN, count)
-            : null;
+    LongVector groupEnds = WorkerColumnCodec.readOptionalFlags(rows, count);
     arguments.readColumns(rows, count);
     results.clear();
     for (int row = 0; row < count; row++) {

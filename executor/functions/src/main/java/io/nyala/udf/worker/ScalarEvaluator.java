@@ -36,10 +36,7 @@ final class ScalarEvaluator implements Evaluator {
   @Override
   public void evaluate(WireReader rows, WireWriter values) throws HiveException {
     int count = rows.readNonNegativeInt();
-    LongVector selectedRows =
-        rows.readBoolean()
-            ? (LongVector) WorkerColumnCodec.read(rows, DataType.BOOLEAN, count)
-            : null;
+    LongVector selectedRows = WorkerColumnCodec.readOptionalFlags(rows, count);
     arguments.readColumns(rows, count);
     results.clear();
     boolean evaluatesOnce =

@@ -59,10 +59,7 @@ final class TableFunctionEvaluator implements Evaluator {
   @Override
   public void evaluate(WireReader rows, WireWriter values) throws HiveException {
     int count = rows.readNonNegativeInt();
-    LongVector selectedRows =
-        rows.readBoolean()
-            ? (LongVector) WorkerColumnCodec.read(rows, DataType.BOOLEAN, count)
-            : null;
+    LongVector selectedRows = WorkerColumnCodec.readOptionalFlags(rows, count);
     arguments.readColumns(rows, count);
     outputRows.clear();
     int[] starts = new int[count];

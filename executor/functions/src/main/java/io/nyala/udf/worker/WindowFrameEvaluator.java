@@ -81,10 +81,7 @@ final class WindowFrameEvaluator implements Evaluator {
   @Override
   public void evaluate(WireReader rows, WireWriter values) throws HiveException {
     int count = rows.readNonNegativeInt();
-    LongVector selectedRows =
-        rows.readBoolean()
-            ? (LongVector) WorkerColumnCodec.read(rows, DataType.BOOLEAN, count)
-            : null;
+    LongVector selectedRows = WorkerColumnCodec.readOptionalFlags(rows, count);
     ArrayVector frames = (ArrayVector) WorkerColumnCodec.read(rows, frameType, count);
     frameRowArguments.setFromStructFields(((FlatVector) frames.elements()).children());
     results.clear();

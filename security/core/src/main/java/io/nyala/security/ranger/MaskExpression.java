@@ -1,5 +1,6 @@
 package io.nyala.security.ranger;
 
+import io.nyala.spi.catalog.Identifiers;
 import java.util.Optional;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerServiceDef.RangerDataMaskTypeDef;
@@ -24,7 +25,7 @@ final class MaskExpression {
     }
     String template = findMaskTemplate(result);
     return Optional.of(
-        template == null ? "NULL" : template.replace(COLUMN_MACRO, quoteIdentifier(column)));
+        template == null ? "NULL" : template.replace(COLUMN_MACRO, Identifiers.quoteName(column)));
   }
 
   private static @org.jspecify.annotations.Nullable String findMaskTemplate(
@@ -38,9 +39,5 @@ final class MaskExpression {
       template = definition == null ? null : definition.getTransformer();
     }
     return template == null || template.isBlank() ? null : template;
-  }
-
-  private static String quoteIdentifier(String column) {
-    return "`" + column.replace("`", "``") + "`";
   }
 }

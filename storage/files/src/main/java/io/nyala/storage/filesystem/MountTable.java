@@ -216,7 +216,8 @@ public final class MountTable {
     return location.length() <= length ? to : withSlash(to) + location.substring(length);
   }
 
-  private static String withSlash(String directory) {
+  /** Returns a directory's path with a slash at its end. */
+  public static String withSlash(String directory) {
     return directory.endsWith("/") ? directory : directory + "/";
   }
 }

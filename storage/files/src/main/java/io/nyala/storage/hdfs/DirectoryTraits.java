@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.Optional;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
-import org.apache.hadoop.fs.FilterFileSystem;
 import org.apache.hadoop.fs.LeaseRecoverable;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.AclEntry;
@@ -79,7 +78,7 @@ public final class DirectoryTraits {
     Optional<Path> found = encryptedDirectory(directory);
     try {
       if (found.isPresent()) {
-        rawFileSystem(directory).access(found.get(), FsAction.WRITE_EXECUTE);
+        hdfs.rawFileSystem(directory).access(found.get(), FsAction.WRITE_EXECUTE);
       }
       return found.isPresent();
     } catch (FileNotFoundException | AccessControlException e) {
@@ -94,7 +93,7 @@ public final class DirectoryTraits {
     if (!hdfs.fileSystems().kindOf(path).hasPosixDirectories()) {
       return false;
     }
-    FileSystem files = rawFileSystem(hdfs.fileSystems().followViewFsLink(path));
+    FileSystem files = hdfs.rawFileSystem(hdfs.fileSystems().followViewFsLink(path));
     try {
       return files instanceof ViewFileSystem
           || (files instanceof DistributedFileSystem nameNode
@@ -114,7 +113,7 @@ public final class DirectoryTraits {
       return true;
     }
     try {
-      var usage = rawFileSystem(directory).getQuotaUsage(directory);
+      var usage = hdfs.rawFileSystem(directory).getQuotaUsage(directory);
       return usage.getQuota() >= 0 || usage.getSpaceQuota() >= 0;
     } catch (FileNotFoundException | AccessControlException e) {
       return false;
@@ -127,7 +126,7 @@ public final class DirectoryTraits {
   public boolean isBeingWritten(Path file) {
     Path target = hdfs.fileSystems().followViewFsLink(file);
     try {
-      return rawFileSystem(target) instanceof LeaseRecoverable leases
+      return hdfs.rawFileSystem(target) instanceof LeaseRecoverable leases
           && !leases.isFileClosed(target);
     } catch (IOException e) {
       throw HdfsAccess.storageError("read the status of", file, e);
@@ -164,7 +163,7 @@ public final class DirectoryTraits {
   }
 
   private Traits read(Path directory) throws IOException {
-    FileSystem files = rawFileSystem(directory);
+    FileSystem files = hdfs.rawFileSystem(directory);
     if (files instanceof ViewFileSystem mounts) {
       Path target = mounts.resolvePath(directory);
       for (FileSystem child : mounts.getChildFileSystems()) {
@@ -191,13 +190,5 @@ public final class DirectoryTraits {
             : "",
         status.getGroup(),
         acl.stream().filter(entry -> entry.getScope() == AclEntryScope.DEFAULT).toList());
-  }
-
-  private FileSystem rawFileSystem(Path path) {
-    FileSystem files = hdfs.fileSystem(path);
-    while (files instanceof FilterFileSystem filter) {
-      files = filter.getRawFileSystem();
-    }
-    return files;
   }
 }

@@ -24,6 +24,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.CommonPathCapabilities;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FilterFileSystem;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RemoteIterator;
@@ -403,6 +404,24 @@ public final class HdfsAccess {
               + " nyala.storage.commit.directory and nyala.audit.directory to directories in HDFS");
     }
     return directory;
+  }
+
+  /** Returns the {@link #fileSystem} of a path without its wrappers, whose checks do not apply. */
+  public FileSystem rawFileSystem(Path path) {
+    FileSystem files = fileSystem(path);
+    while (files instanceof FilterFileSystem filter) {
+      files = filter.getRawFileSystem();
+    }
+    return files;
+  }
+
+  /** Returns false only if the file system reports that a path does not exist. */
+  public boolean mayExist(Path path) {
+    try {
+      return statusOrNull(path) != null;
+    } catch (NyalaException e) {
+      return true;
+    }
   }
 
   /** Returns the status of a path, or null if it does not exist. */

@@ -80,7 +80,7 @@ public final class Locations {
    */
   public void reserve(String directory) {
     for (String name : mounts.namesOf(qualify(new Path(directory)).toString())) {
-      reservedPaths.add(withTrailingSlash(new Path(name).toUri().getPath()));
+      reservedPaths.add(MountTable.withSlash(new Path(name).toUri().getPath()));
     }
   }
 
@@ -298,17 +298,13 @@ public final class Locations {
                 + " resolve it to a different path");
       }
     }
-    String directory = withTrailingSlash(path);
+    String directory = MountTable.withSlash(path);
     if (!kind.isObjectStore()
         && reservedPaths.stream()
             .anyMatch(
                 reserved -> reserved.startsWith(directory) || directory.startsWith(reserved))) {
       throw invalidLocationError(location, "the server keeps its own files there");
     }
-  }
-
-  private static String withTrailingSlash(String directory) {
-    return directory.endsWith("/") ? directory : directory + "/";
   }
 
   private static NyalaException invalidLocationError(String location, String reason) {

@@ -3,7 +3,6 @@ package io.nyala.storage.hdfs;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.filesystem.StagingPaths;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -229,7 +228,7 @@ public final class TemporaryDirectories {
   public void cleanUp(Collection<String> usedLocations) {
     boolean isCleanedUp = removeUnusedDirectories(coordinatorDirectory, usedLocations);
     boolean isOnlyCoordinator = true;
-    FileStatus[] coordinatorDirectories = list(root);
+    List<FileStatus> coordinatorDirectories = DirectorySearch.list(hdfs, root);
     for (FileStatus coordinator : coordinatorDirectories) {
       isOnlyCoordinator &= coordinator.getPath().getName().equals(coordinatorDirectory.getName());
     }
@@ -269,7 +268,7 @@ public final class TemporaryDirectories {
             .filter(location -> location.contains(StagingPaths.DIRECTORY_PREFIX))
             .flatMap(location -> findGeneratedDirectoryName(location).stream())
             .collect(Collectors.toSet());
-    for (FileStatus entry : list(coordinator)) {
+    for (FileStatus entry : DirectorySearch.list(hdfs, coordinator)) {
       Path path = entry.getPath();
       String name = path.getName();
       int end = name.lastIndexOf(OWNER_SEPARATOR);
@@ -301,16 +300,6 @@ public final class TemporaryDirectories {
   private void deleteWithBranches(Path directory, String user) {
     new StagingBranches(hdfs.asUser(user), directory).delete();
     hdfs.asUser(user).userFiles().deleteListed(directory);
-  }
-
-  private FileStatus[] list(Path directory) {
-    try {
-      return hdfs.fileSystem(directory).listStatus(directory);
-    } catch (FileNotFoundException e) {
-      return new FileStatus[0];
-    } catch (IOException e) {
-      throw HdfsAccess.storageError("list", directory, e);
-    }
   }
 
   /**

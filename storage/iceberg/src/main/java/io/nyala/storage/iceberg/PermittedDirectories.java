@@ -4,6 +4,7 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.config.StorageConfig;
+import io.nyala.storage.filesystem.MountTable;
 import io.nyala.storage.hdfs.Locations;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,17 +51,13 @@ record PermittedDirectories(
         table,
         candidates.stream()
             .flatMap(directory -> tryNormalize(directory, locations).stream())
-            .map(PermittedDirectories::withTrailingSlash)
+            .map(MountTable::withSlash)
             .toList(),
         excludedDirectories.stream()
             .flatMap(directory -> locations.namesAtAndBelow(directory).stream())
-            .map(PermittedDirectories::withTrailingSlash)
+            .map(MountTable::withSlash)
             .toList(),
         locations);
-  }
-
-  private static String withTrailingSlash(String directory) {
-    return directory.endsWith("/") ? directory : directory + "/";
   }
 
   private static Optional<String> tryNormalize(String location, Locations locations) {

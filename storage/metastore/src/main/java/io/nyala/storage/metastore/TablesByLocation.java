@@ -92,7 +92,7 @@ public final class TablesByLocation {
   /** Makes deletions in the file systems ask this class, and lets lookups test for directories. */
   public void connect(HdfsAccess hdfs) {
     hdfs.useOwners(new DeletionOwners(this, catalog, index));
-    mayExist = path -> mayExist(hdfs, path);
+    mayExist = hdfs::mayExist;
     hasImportableFiles = new DirectoryEvidence(hdfs)::hasImportableFiles;
   }
 
@@ -225,14 +225,6 @@ public final class TablesByLocation {
         return knownTablesOverlapping(location);
       };
     };
-  }
-
-  private static boolean mayExist(HdfsAccess hdfs, Path path) {
-    try {
-      return hdfs.statusOrNull(path) != null;
-    } catch (NyalaException e) {
-      return true;
-    }
   }
 
   /** Refuses directories that a table with unreadable manifests may have imported. */

@@ -10,7 +10,6 @@ import java.util.List;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
-import org.apache.hadoop.fs.FilterFileSystem;
 import org.apache.hadoop.fs.LeaseRecoverable;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.viewfs.ViewFileSystem;
@@ -44,20 +43,12 @@ record MergeContext(
    */
   boolean isCompletelyWritten(DataFile file) throws IOException {
     Path path = new Path(file.path());
-    FileSystem fileSystem = rawFileSystem(path);
+    FileSystem fileSystem = hdfs.rawFileSystem(path);
     if (fileSystem instanceof ViewFileSystem mounts) {
       path = mounts.resolvePath(path);
-      fileSystem = rawFileSystem(path);
+      fileSystem = hdfs.rawFileSystem(path);
     }
     return IN_PROGRESS_SUFFIXES.stream().noneMatch(file.name()::endsWith)
         && (!(fileSystem instanceof LeaseRecoverable leases) || leases.isFileClosed(path));
-  }
-
-  private FileSystem rawFileSystem(Path path) {
-    FileSystem fileSystem = hdfs.fileSystem(path);
-    while (fileSystem instanceof FilterFileSystem filter) {
-      fileSystem = filter.getRawFileSystem();
-    }
-    return fileSystem;
   }
 }

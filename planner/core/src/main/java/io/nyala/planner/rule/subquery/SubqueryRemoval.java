@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptCostImpl;
 import org.apache.calcite.plan.RelOptRule;
 import org.apache.calcite.plan.RelOptUtil;
@@ -20,6 +21,7 @@ import org.apache.calcite.rel.core.AggregateCall;
 import org.apache.calcite.rel.core.Correlate;
 import org.apache.calcite.rel.core.JoinRelType;
 import org.apache.calcite.rel.rules.CoreRules;
+import org.apache.calcite.rel.rules.SubQueryRemoveRule;
 import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexNode;
@@ -185,35 +187,23 @@ public final class SubqueryRemoval {
   }
 
   private static List<RelOptRule> subqueryToMarkJoinRules() {
-    return List.of(
-        CoreRules.FILTER_SUB_QUERY_TO_MARK_CORRELATE
-            .config
-            .withRelBuilderFactory(REL_BUILDER_FACTORY)
-            .toRule(),
-        CoreRules.PROJECT_SUB_QUERY_TO_MARK_CORRELATE
-            .config
-            .withRelBuilderFactory(REL_BUILDER_FACTORY)
-            .toRule(),
-        CoreRules.JOIN_SUB_QUERY_TO_CORRELATE
-            .config
-            .withRelBuilderFactory(REL_BUILDER_FACTORY)
-            .toRule());
+    return withOwnBuilder(
+        CoreRules.FILTER_SUB_QUERY_TO_MARK_CORRELATE,
+        CoreRules.PROJECT_SUB_QUERY_TO_MARK_CORRELATE,
+        CoreRules.JOIN_SUB_QUERY_TO_CORRELATE);
   }
 
   private static List<RelOptRule> subqueryToPlainJoinRules() {
-    return List.of(
-        CoreRules.FILTER_SUB_QUERY_TO_CORRELATE
-            .config
-            .withRelBuilderFactory(REL_BUILDER_FACTORY)
-            .toRule(),
-        CoreRules.PROJECT_SUB_QUERY_TO_CORRELATE
-            .config
-            .withRelBuilderFactory(REL_BUILDER_FACTORY)
-            .toRule(),
-        CoreRules.JOIN_SUB_QUERY_TO_CORRELATE
-            .config
-            .withRelBuilderFactory(REL_BUILDER_FACTORY)
-            .toRule());
+    return withOwnBuilder(
+        CoreRules.FILTER_SUB_QUERY_TO_CORRELATE,
+        CoreRules.PROJECT_SUB_QUERY_TO_CORRELATE,
+        CoreRules.JOIN_SUB_QUERY_TO_CORRELATE);
+  }
+
+  private static List<RelOptRule> withOwnBuilder(SubQueryRemoveRule... rules) {
+    return Stream.of(rules)
+        .map(rule -> rule.config.withRelBuilderFactory(REL_BUILDER_FACTORY).toRule())
+        .toList();
   }
 
   private static boolean containsWindowFunction(RelNode rel) {

@@ -381,21 +381,13 @@ final class DroppedFiles {
     for (int attempt = 1; ; attempt++) {
       Removal removal =
           hdfs.userFiles()
-              .remove(directories.stream().filter(this::mayExist).toList(), isOwn, purge);
+              .remove(directories.stream().filter(hdfs::mayExist).toList(), isOwn, purge);
       removal.leftovers().forEach(later::defer);
       if (removal.failures().isEmpty() || attempt == 2) {
         warnings.addAll(removal.warnings());
         hasRemainingFiles |= !removal.failures().isEmpty();
         return;
       }
-    }
-  }
-
-  private boolean mayExist(Path directory) {
-    try {
-      return hdfs.statusOrNull(directory) != null;
-    } catch (NyalaException e) {
-      return true;
     }
   }
 
