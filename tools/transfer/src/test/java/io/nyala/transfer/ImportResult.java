@@ -79,7 +79,7 @@ public record ImportResult(
       return dialogue.collectQuestions(
           () -> {
             ImportPlan.ColumnChoices choices =
-                new ImportPlan.ColumnChoices(types.byColumn(), Set.of());
+                new ImportPlan.ColumnChoices(types.byColumn(), Set.of(), true);
             files.setTarget(table, choices, false);
             paths.forEach(path -> files.add(path, dialogue));
             ImportPlan plan = new ImportPlan(files, table, choices);

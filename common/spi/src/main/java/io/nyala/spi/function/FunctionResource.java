@@ -19,9 +19,4 @@ public record FunctionResource(String uri, String digest, ResourceKind kind, Str
               + digest);
     }
   }
-
-  /** Describes a jar. */
-  public FunctionResource(String uri, String digest) {
-    this(uri, digest, ResourceKind.JAR, "");
-  }
 }

@@ -463,11 +463,6 @@ public sealed interface PlanNode {
   record TableWrite(int id, PlanNode input, WriteSpec writeSpec, WriterLayout writers)
       implements Unary {
 
-    /** Creates a write with one writer in each task. */
-    public TableWrite(int id, PlanNode input, WriteSpec writeSpec) {
-      this(id, input, writeSpec, WriterLayout.ONE_PER_TASK);
-    }
-
     @Override
     public PlanNode withInputs(List<PlanNode> newInputs) {
       return new TableWrite(id, newInputs.get(0), writeSpec, writers);

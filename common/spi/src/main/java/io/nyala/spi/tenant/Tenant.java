@@ -37,20 +37,6 @@ public record Tenant(
     paths = List.copyOf(paths);
   }
 
-  /** Returns a tenant without limits, servers and paths. */
-  public static Tenant of(String name, String... databases) {
-    return new Tenant(
-        name,
-        List.of(databases),
-        OptionalLong.empty(),
-        OptionalLong.empty(),
-        Optional.empty(),
-        List.of(),
-        List.of(),
-        Instant.EPOCH,
-        SqlDialect.HIVE);
-  }
-
   /** Returns a text that tells this tenant from earlier and later tenants of the same name. */
   public String id() {
     return name + "@" + createdAt.toEpochMilli();

@@ -183,7 +183,8 @@ final class PlanCodecTest {
                     AccessDecision.ofWrite("alice", "q1", "hdfs://x/u/.staging", "alice", 7, 8)
                         .withMac("00")),
                 KindDetails.PLAIN,
-                Map.of()));
+                Map.of()),
+            WriterLayout.ONE_PER_TASK);
     return new DistributedPlan(
         new QueryConstants(
             "q1",

@@ -85,10 +85,6 @@ public record QueryProfile(
     return sum;
   }
 
-  public int splitsDone() {
-    return allTasks().stream().mapToInt(TaskProfile::splitsDone).sum();
-  }
-
   private List<TaskProfile> allTasks() {
     List<TaskProfile> all = new ArrayList<>();
     tasksByExecutor.values().forEach(all::addAll);

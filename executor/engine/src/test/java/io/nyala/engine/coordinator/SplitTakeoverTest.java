@@ -4,6 +4,7 @@ import static io.nyala.engine.testing.RowLists.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.engine.profile.Counter;
+import io.nyala.engine.profile.TaskProfile;
 import io.nyala.engine.testing.Contexts;
 import io.nyala.engine.testing.RowLists;
 import io.nyala.engine.testing.TestCluster;
@@ -93,7 +94,12 @@ class SplitTakeoverTest {
       execution.whenReleased().get(TestCluster.LIMIT_SECONDS, TimeUnit.SECONDS);
       assertThat(execution.profile().sumOverOperators(Counter.SPLITS_TAKEN_OVER))
           .isBetween(SPLITS / 2L - 2, SPLITS / 2L); // more if the first is late to begin
-      assertThat(execution.profile().splitsDone()).isEqualTo(SPLITS);
+      assertThat(
+              execution.profile().tasksByExecutor().values().stream()
+                  .flatMap(List::stream)
+                  .mapToInt(TaskProfile::splitsDone)
+                  .sum())
+          .isEqualTo(SPLITS);
       assertThat(cluster.awaitIdle()).isTrue();
     }
   }

@@ -13,6 +13,7 @@ import io.nyala.spi.plan.OutputRouting;
 import io.nyala.spi.plan.PlanFragment;
 import io.nyala.spi.plan.PlanNode.TableWrite;
 import io.nyala.spi.plan.SinkReportCodec;
+import io.nyala.spi.plan.WriterLayout;
 import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.WrittenFile;
 import io.nyala.spi.vector.BytesVector;
@@ -57,7 +58,11 @@ final class WriteRestartTest {
     return TestPlans.of(
         new PlanFragment(
             0,
-            new TableWrite(2, cluster.tables().scan(1, "db.t"), TestPlans.anyTable()),
+            new TableWrite(
+                2,
+                cluster.tables().scan(1, "db.t"),
+                TestPlans.anyTable(),
+                WriterLayout.ONE_PER_TASK),
             Distribution.SOURCE,
             OutputRouting.GATHER));
   }

@@ -183,7 +183,10 @@ final class FailureIsNoEndTest {
     PlanNode merged = new PlanNode.ExchangeSource(7, List.of(2), join.outputTypes(), ORDER);
     PlanNode write =
         new PlanNode.TableWrite(
-            9, new PlanNode.Limit(8, merged, 0, 2 * ROWS), TestPlans.anyTable());
+            9,
+            new PlanNode.Limit(8, merged, 0, 2 * ROWS),
+            TestPlans.anyTable(),
+            WriterLayout.ONE_PER_TASK);
     return TestPlans.of(
         new PlanFragment(0, cluster.tables().scan(1, "db.t"), Distribution.SOURCE, BY_KEY),
         new PlanFragment(1, cluster.tables().scan(2, "db.t"), Distribution.SOURCE, BY_KEY),

@@ -21,6 +21,7 @@ import io.nyala.spi.plan.PlanNode.Join;
 import io.nyala.spi.plan.PlanNode.Sort;
 import io.nyala.spi.plan.PlanNode.TableWrite;
 import io.nyala.spi.plan.SortKey;
+import io.nyala.spi.plan.WriterLayout;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
@@ -65,7 +66,10 @@ final class FaultMatrixTest {
         new PlanFragment(
             2,
             new TableWrite(
-                7, new Sort(6, join, List.of(new SortKey(0, true, true))), TestPlans.anyTable()),
+                7,
+                new Sort(6, join, List.of(new SortKey(0, true, true))),
+                TestPlans.anyTable(),
+                WriterLayout.ONE_PER_TASK),
             Distribution.HASH,
             OutputRouting.GATHER));
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.spi.function.FunctionResource;
+import io.nyala.spi.function.ResourceKind;
 import io.nyala.spi.function.UserFunction;
 import io.nyala.spi.function.UserFunctionCall;
 import io.nyala.spi.function.UserFunctionKind;
@@ -43,7 +44,8 @@ class FunctionIsolationTest {
   @Test
   @EnabledForJreRange(minVersion = 24)
   void otherFunctionsAreRefusedWithoutASecurityManager() throws IOException {
-    List<FunctionResource> jar = List.of(new FunctionResource("f.jar", "0".repeat(64)));
+    List<FunctionResource> jar =
+        List.of(new FunctionResource("f.jar", "0".repeat(64), ResourceKind.JAR, ""));
     UserFunctionKind kind = UserFunctionKind.SCALAR;
     try (FunctionProcessPool pool = FunctionProcessPoolTest.pool(Duration.ofMinutes(1))) {
       for (UserFunction function :

@@ -67,7 +67,9 @@ class FunctionProcessPoolTest {
   static void start() throws IOException {
     Path file = FunctionJar.build(directory);
     pool = pool(Duration.ofMinutes(10));
-    jar = new FunctionResource(file.toString(), Sha256.hex(Files.readAllBytes(file)));
+    jar =
+        new FunctionResource(
+            file.toString(), Sha256.hex(Files.readAllBytes(file)), ResourceKind.JAR, "");
   }
 
   static FunctionProcessPool pool(Duration timeout) throws IOException {

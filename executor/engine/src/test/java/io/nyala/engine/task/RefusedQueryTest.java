@@ -24,6 +24,7 @@ import io.nyala.spi.plan.PlanFragment;
 import io.nyala.spi.plan.PlanNode;
 import io.nyala.spi.plan.PlanNode.TableScan;
 import io.nyala.spi.plan.PlanNode.TableWrite;
+import io.nyala.spi.plan.WriterLayout;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.type.DataType;
 import java.util.List;
@@ -90,7 +91,9 @@ final class RefusedQueryTest {
   void sameTaskTwice() {
     try (TestCluster cluster = cluster()) {
       TableScan scan = cluster.tables().scan(1, "db.t");
-      TaskSpec write = tasks(cluster, new TableWrite(2, scan, TestPlans.anyTable())).get(0);
+      TaskSpec write =
+          tasks(cluster, new TableWrite(2, scan, TestPlans.anyTable(), WriterLayout.ONE_PER_TASK))
+              .get(0);
       requireRefused(run(cluster, List.of(write, write)));
       assertThat(cluster.awaitIdle()).isTrue();
       assertThat(sinks.open()).isZero();

@@ -7,7 +7,6 @@ import io.nyala.engine.memory.MemoryPool;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.LoginAudit;
-import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.flight.PortObserver;
 import io.nyala.server.flight.TestFlightPort;
 import io.nyala.server.flight.sql.ProducerServices;
@@ -23,6 +22,7 @@ import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -122,7 +122,7 @@ final class FlightSqlServer {
                 1 << 20, 1 << 18, 10, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER),
             ResultMemory.of(MemoryPool.root("results", 1L << 30)),
             new ActivePools(Pools.ONE_PER_USER),
-            CoordinatorCosts.withoutStorage(Clock.systemUTC()),
+            TestServices.costs(Clock.systemUTC()),
             Clock.systemUTC());
     server.useRunningQueries(operations);
     sessions =

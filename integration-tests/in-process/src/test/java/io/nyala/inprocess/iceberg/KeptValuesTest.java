@@ -6,8 +6,8 @@ import io.nyala.engine.config.Pools;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
-import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.merge.CompactionFileJobs;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.storage.compaction.CompactionConfig;
 import java.io.IOException;
@@ -47,7 +47,7 @@ final class KeptValuesTest {
                 "compaction",
                 new TestAccessControl(),
                 "nyala",
-                CoordinatorCosts.withoutStorage(InstantSource.system()),
+                TestServices.costs(InstantSource.system()),
                 Duration.ZERO));
   }
 

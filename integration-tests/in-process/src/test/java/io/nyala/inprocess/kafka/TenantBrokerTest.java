@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.server.testing.TestServices;
 import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.tenant.Tenant;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ final class TenantBrokerTest {
             List.of(),
             Instant.EPOCH,
             SqlDialect.HIVE),
-        Tenant.of("hr", "hr"));
+        TestServices.tenant("hr", "hr"));
   }
 
   @Test

@@ -21,6 +21,7 @@ import io.nyala.server.query.execution.QueryRunner;
 import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.QueryProgress;
 import io.nyala.server.statement.ResultConsumer;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.workload.StatementWorkload;
 import io.nyala.server.workload.admission.InMemoryQueue;
 import io.nyala.server.workload.admission.PoolQueues;
@@ -81,8 +82,7 @@ final class ExecutorRewritesTest {
   private static final ActivePools POOLS = new ActivePools(Pools.ONE_PER_USER);
   private static final InMemoryQueue SHARED_QUEUE = new InMemoryQueue();
   private static final PoolQueues QUEUES = PoolQueues.open(SHARED_QUEUE, POOLS);
-  private static final CoordinatorCosts COSTS =
-      CoordinatorCosts.withoutStorage(InstantSource.system());
+  private static final CoordinatorCosts COSTS = TestServices.costs(InstantSource.system());
   private static final AtomicInteger FINISHED_JOBS = new AtomicInteger();
 
   /** The executors' profile of each query of a compaction. */

@@ -4,7 +4,6 @@ import static io.nyala.planner.testing.TestAccessControl.ADMIN;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.history.HistoryTables;
 import io.nyala.server.history.QueryHistory;
 import io.nyala.server.history.QueryRecord;
@@ -14,6 +13,7 @@ import io.nyala.server.history.TestHistories;
 import io.nyala.server.profile.ProfileDocument;
 import io.nyala.server.profile.ProfileDocument.ProtectedScan;
 import io.nyala.server.profile.ProfileJson;
+import io.nyala.server.testing.TestServices;
 import io.nyala.spi.security.AccessAction;
 import java.nio.file.Path;
 import java.util.List;
@@ -121,7 +121,8 @@ final class ActivityTablesTest {
   @Test
   void aHistoryWithoutFilesIsATableToo() {
     QueryHistory inMemory =
-        TestHistories.inMemory(new MonitoringAccess(server.policies, Set.of(), entry -> {}));
+        TestHistories.inMemory(
+            TestServices.monitoringAccess(server.policies, Set.of(), entry -> {}));
     TestHistories.add(
         inMemory, QueryRecord.builder("only", "ann", 1_000).build(), Optional.empty());
     server

@@ -10,8 +10,6 @@ import io.nyala.planner.Planner;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.audit.StatementRecording;
-import io.nyala.server.access.MonitoringAccess;
-import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.history.HistoryConfig;
 import io.nyala.server.history.HistoryDirectory;
 import io.nyala.server.history.HistoryThreads;
@@ -27,6 +25,7 @@ import io.nyala.server.replay.ReplayStatement;
 import io.nyala.server.session.Session;
 import io.nyala.server.store.SharedStore;
 import io.nyala.server.system.ActivityTables;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.web.route.WebStatements;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.security.UserIdentity;
@@ -71,7 +70,7 @@ final class HistoryServer implements AutoCloseable {
             new OperationLimits(1 << 16, 1 << 20, 8, 10, 100, Duration.ZERO, Pools.ONE_PER_USER),
             ResultMemory.of(MemoryPool.root("results", 1 << 26)),
             new ActivePools(Pools.ONE_PER_USER),
-            CoordinatorCosts.withoutStorage(CLOCK),
+            TestServices.costs(CLOCK),
             CLOCK);
     operations.observers().add(statement -> recording.get().watch(statement));
   }
@@ -81,7 +80,7 @@ final class HistoryServer implements AutoCloseable {
     return new QueryHistory(
         name,
         new QueryHistory.AccessRules(
-            new MonitoringAccess(policies, Set.of(), entry -> {}),
+            TestServices.monitoringAccess(policies, Set.of(), entry -> {}),
             StatementRecording.REDACTED,
             audited::add),
         Optional.of(

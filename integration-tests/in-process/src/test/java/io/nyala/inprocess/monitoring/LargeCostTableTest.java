@@ -8,6 +8,7 @@ import io.nyala.server.ledger.CostLedger;
 import io.nyala.server.ledger.CostTable;
 import io.nyala.server.ledger.LedgerConfig;
 import io.nyala.server.store.HdfsSharedFiles;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.workload.StatementWorkload;
 import io.nyala.spi.cost.Cost;
 import io.nyala.spi.session.CancellationToken;
@@ -31,7 +32,7 @@ final class LargeCostTableTest {
 
   @Test
   void onlyVisibleRowsAndUsedColumnsCountTowardTheLimit(@TempDir Path directory) throws TException {
-    CoordinatorCosts costs = CoordinatorCosts.withoutStorage(Clock.systemUTC());
+    CoordinatorCosts costs = TestServices.costs(Clock.systemUTC());
     charge(costs, "ann", 7);
     for (int i = 0; i < 40; i++) {
       charge(costs, i + "x".repeat(1 << 19), 1); // long names stand in for many rows

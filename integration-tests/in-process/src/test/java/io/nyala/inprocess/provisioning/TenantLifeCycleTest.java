@@ -36,6 +36,7 @@ import io.nyala.server.session.Session;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.testing.LocalScheduleEntries;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.web.TestWebServer;
 import io.nyala.server.web.route.TenantDeclarationRoutes;
 import io.nyala.server.workload.pool.ActivePools;
@@ -108,7 +109,9 @@ final class TenantLifeCycleTest {
     server.usePrivilegeStore(policies.enforcement().privilegeStore());
     server.readTenantRolesFrom(accessControl);
     driver = server.driver(PolicyServices.withTestSignatures(accessControl));
-    access = new MonitoringAccess(accessControl, Set.of("admin", "hue", "operator"), AUDIT::add);
+    access =
+        TestServices.monitoringAccess(
+            accessControl, Set.of("admin", "hue", "operator"), AUDIT::add);
     schedules =
         new Schedules(
             server.storage().scheduledQueries("nyala"),

@@ -13,7 +13,6 @@ import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.audit.LoginAudit;
 import io.nyala.server.access.MonitoringAccess;
-import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.history.QueryRecord;
 import io.nyala.server.operation.Operation;
 import io.nyala.server.operation.OperationLimits;
@@ -32,12 +31,12 @@ import io.nyala.server.schedule.VisibleSchedules;
 import io.nyala.server.session.SessionLimits;
 import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.testing.LocalScheduleEntries;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.cost.IoCounters;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.UserIdentity;
-import io.nyala.spi.tenant.Tenant;
 import io.nyala.spi.tenant.Tenants;
 import io.nyala.storage.metastore.TableLock;
 import java.nio.file.Path;
@@ -92,7 +91,7 @@ final class ScheduledQueriesTest {
             new OperationLimits(1 << 16, 1 << 20, 8, 10, 100, Duration.ZERO, Pools.ONE_PER_USER),
             ResultMemory.of(MemoryPool.root("results", 1 << 26)),
             new ActivePools(Pools.ONE_PER_USER),
-            CoordinatorCosts.withoutStorage(CLOCK),
+            TestServices.costs(CLOCK),
             CLOCK);
     sessions =
         new RunSessions(
@@ -218,7 +217,8 @@ final class ScheduledQueriesTest {
             "henry", Set.of("hr_administrators", "hr_readers"),
             "both", Set.of("sales_readers", "hr_readers"));
     Tenants tenants = new Tenants(user -> roles.getOrDefault(user.user(), Set.of()));
-    tenants.replace(List.of(Tenant.of("sales", "default"), Tenant.of("hr", "other")));
+    tenants.replace(
+        List.of(TestServices.tenant("sales", "default"), TestServices.tenant("hr", "other")));
     VisibleSchedules visible =
         new VisibleSchedules(
             schedules(Duration.ofMinutes(10)),

@@ -7,7 +7,6 @@ import io.nyala.engine.memory.MemoryPool;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.server.batch.BatchFileMerger.CommittedBatch;
-import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.operation.Operation;
 import io.nyala.server.operation.OperationLimits;
 import io.nyala.server.operation.OperationService;
@@ -18,6 +17,7 @@ import io.nyala.server.operation.StatementRequest;
 import io.nyala.server.query.QueryDriver;
 import io.nyala.server.query.execution.PoolLimitedRunner;
 import io.nyala.server.session.Session;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.workload.WaitReason;
 import io.nyala.server.workload.admission.InMemoryQueue;
 import io.nyala.server.workload.admission.PoolQueues;
@@ -91,7 +91,7 @@ final class PoolLimitsTest {
             limits,
             RESULTS,
             POOLS,
-            CoordinatorCosts.withoutStorage(Clock.systemUTC()),
+            TestServices.costs(Clock.systemUTC()),
             Clock.systemUTC());
     succeed(ADMIN, "create table days (k int) partitioned by (d int)");
     succeed(ADMIN, "insert into days values (1, 1), (2, 2), (3, 3)");

@@ -8,9 +8,9 @@ import io.nyala.engine.testing.TestCluster;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
-import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.merge.CompactionFileJobs;
 import io.nyala.server.query.execution.DistributedQueryRunner;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.storage.compaction.CompactionConfig;
 import java.io.IOException;
@@ -101,7 +101,7 @@ final class EncryptionZonesTest {
                 "compaction",
                 new TestAccessControl(),
                 "nyala",
-                CoordinatorCosts.withoutStorage(InstantSource.system()),
+                TestServices.costs(InstantSource.system()),
                 Duration.ZERO));
   }
 

@@ -54,13 +54,6 @@ public final class AuditArchive {
     this.directories = List.copyOf(directories);
   }
 
-  /** Creates an archive of directories on a local disk. */
-  public AuditArchive(List<java.nio.file.Path> directories) {
-    this(
-        new Configuration(),
-        directories.stream().map(directory -> new Path(directory.toUri())).toList());
-  }
-
   /** Finds the record with the given id, if a file still contains it. */
   public Optional<JsonNode> findById(String id) {
     String idField = "\"id\":\"" + id + "\"";

@@ -39,7 +39,7 @@ class FileAuditLogTest {
     List<String> lines = Files.readAllLines(file);
     assertThat(lines).hasSize(1000);
     JsonNode last =
-        new AuditArchive(List.of(directory))
+        TestAudit.archive(directory)
             .findNewest(Instant.EPOCH, entry -> entry.get("policyId").asInt() == 999, 9)
             .get(0);
     assertThat(last.get("user").asText()).isEqualTo("a\"b\n");
@@ -54,7 +54,7 @@ class FileAuditLogTest {
       audit.record(entry(7));
     }
     Files.write(files().get(0), new byte[] {'{', '"', (byte) 0xc3}, StandardOpenOption.APPEND);
-    AuditArchive archive = new AuditArchive(List.of(directory));
+    AuditArchive archive = TestAudit.archive(directory);
     assertThat(archive.read(Instant.EPOCH, entry -> entry.get("policyId").asInt() == 7)).isTrue();
     assertThat(archive.findNewest(Instant.EPOCH, entry -> true, 9)).hasSize(1);
     assertThat(archive.findNewest(Instant.EPOCH, entry -> true, 0)).isEmpty();
@@ -70,12 +70,12 @@ class FileAuditLogTest {
     }
     AtomicInteger seen = new AtomicInteger();
     assertThat(
-            new AuditArchive(List.of(directory))
+            TestAudit.archive(directory)
                 .findNewest(Instant.EPOCH, entry -> seen.incrementAndGet() > 0, 3))
         .extracting(entry -> entry.get("policyId").asInt())
         .containsExactly(4_999, 4_998, 4_997);
     assertThat(seen).hasValueLessThan(100);
-    assertThat(new AuditArchive(List.of(directory)).findNewest(Instant.EPOCH, entry -> true, 9_999))
+    assertThat(TestAudit.archive(directory).findNewest(Instant.EPOCH, entry -> true, 9_999))
         .hasSize(5_000);
   }
 

@@ -9,6 +9,7 @@ import io.nyala.security.TestKdc;
 import io.nyala.security.audit.AuditArchive;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.audit.FileAuditLog;
+import io.nyala.security.audit.TestAudit;
 import io.nyala.security.kerberos.KerberosLogin;
 import io.nyala.security.kerberos.SpnegoToken;
 import io.nyala.security.ranger.client.PoliciesOutdatedException;
@@ -370,7 +371,7 @@ class PolicyAdminExtrasTest {
       file.record(denial("bob"));
     }
     String id =
-        new AuditArchive(List.of(audit))
+        TestAudit.archive(audit)
             .findNewest(Instant.EPOCH, entry -> entry.get("queryId").asText().equals("q"), 1)
             .get(0)
             .get("id")
@@ -418,7 +419,7 @@ class PolicyAdminExtrasTest {
     ok(send(admin, "GET", history + "?service=nyala_hive&database=read", null));
     expected.add("admin read " + history + " @policyadmin administrator");
     assertThat(send(admin, "DELETE", id, null).statusCode()).isEqualTo(204);
-    AuditArchive written = new AuditArchive(List.of(directory.resolve("admin/audit")));
+    AuditArchive written = TestAudit.archive(directory.resolve("admin/audit"));
     long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
     while (!expected.isEmpty() && System.nanoTime() < deadline) {
       written

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nyala.security.TestKdc;
-import io.nyala.security.audit.AuditArchive;
+import io.nyala.security.audit.TestAudit;
 import io.nyala.security.kerberos.KerberosLogin;
 import io.nyala.security.kerberos.SpnegoToken;
 import io.nyala.security.ranger.DecisionSigningKey;
@@ -381,7 +381,7 @@ class PolicyAdminServerTest {
     }
     assertThat(Files.getPosixFilePermissions(work.resolve("policies.json"))).hasSize(2);
     assertThat(
-            new AuditArchive(List.of(work.resolve("audit")))
+            TestAudit.archive(work.resolve("audit"))
                 .findNewest(Instant.EPOCH, entry -> true, 10_000))
         .filteredOn(entry -> entry.get("user").asText().equals("alice"))
         .extracting(entry -> entry.get("allowed").asBoolean())

@@ -13,6 +13,7 @@ import io.nyala.server.session.Session;
 import io.nyala.server.session.SessionLimits;
 import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.server.testing.TestServices;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -23,9 +24,7 @@ import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.workload.PoolShare;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.config.StorageConfig;
-import io.nyala.storage.hdfs.Locations;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -92,7 +91,7 @@ class LoadStatementTest {
             new AccessContext(alice, "q", "s"),
             policies,
             catalog,
-            new Locations(URI.create("file:///"), List.of()),
+            TestServices.locations("file:///"),
             location -> List.of(),
             storage.hdfs()::findBelow,
             PoolShare.NONE);

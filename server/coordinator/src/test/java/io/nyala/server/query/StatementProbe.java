@@ -11,7 +11,6 @@ import io.nyala.planner.testing.PlannerFixture;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.planner.testing.TestCatalog;
 import io.nyala.semantics.builtin.BuiltInFunctions;
-import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.ddl.AccessStatements;
 import io.nyala.server.ddl.CatalogStatements;
 import io.nyala.server.delta.DeltaStatements;
@@ -37,6 +36,7 @@ import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.statement.StatementSession;
 import io.nyala.server.testing.LocalScheduleEntries;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.upload.StatementUpload;
 import io.nyala.server.write.StorageLimits;
 import io.nyala.spi.catalog.Column;
@@ -203,7 +203,7 @@ final class StatementProbe implements AutoCloseable {
             Clock.systemUTC());
     ScheduleStatements.addTo(driver.statements(), schedules, entry -> {});
     new ReplayStatement(
-            TestHistories.inMemory(new MonitoringAccess(policies, Set.of(), entry -> {})),
+            TestHistories.inMemory(TestServices.monitoringAccess(policies, Set.of(), entry -> {})),
             planner,
             pool -> 1)
         .addTo(driver.statements());

@@ -46,12 +46,6 @@ public record MonitoringAccess(
     listedAdministrators = Set.copyOf(listedAdministrators);
   }
 
-  /** Creates the rules of a cluster without tenants. */
-  public MonitoringAccess(
-      AccessControl accessControl, Set<String> listedAdministrators, AuditLog audit) {
-    this(accessControl, listedAdministrators, audit, new Tenants(accessControl));
-  }
-
   /**
    * Returns the tenants whose rows of a system table a user may see, as their administrator. There
    * are none if a policy denies the user any column of the table.

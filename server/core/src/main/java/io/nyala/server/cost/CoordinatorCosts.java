@@ -17,7 +17,6 @@ import io.nyala.spi.tenant.Tenants;
 import io.nyala.spi.workload.PoolShare;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
@@ -54,15 +53,6 @@ public final class CoordinatorCosts {
     this.totals = new DailyTotals(clock);
     this.coordinatorCount = coordinatorCount;
     this.tenants = tenants;
-  }
-
-  /**
-   * Returns an instance that counts no file system I/O, for a cluster with a single coordinator.
-   */
-  public static CoordinatorCosts withoutStorage(InstantSource clock) {
-    Tenants none = new Tenants(user -> Set.of());
-    return new CoordinatorCosts(
-        IoCounters.NONE, () -> 1, none, clock, NameNodeBudgets.Timer.SYSTEM);
   }
 
   public Tenants tenants() {

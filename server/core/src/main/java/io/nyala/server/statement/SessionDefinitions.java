@@ -48,11 +48,6 @@ public final class SessionDefinitions {
   private final Map<String, Macro> macros = new ConcurrentHashMap<>();
   private final Map<String, PreparedText> preparedStatements = new ConcurrentHashMap<>();
 
-  /** Creates definitions that do not count toward the memory limit that all sessions share. */
-  public SessionDefinitions() {
-    this(new SessionMemory(Long.MAX_VALUE));
-  }
-
   public SessionDefinitions(SessionMemory memory) {
     this.memoryReservation = memory.newReservation();
   }

@@ -3,6 +3,7 @@ package io.nyala.server.statement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.server.testing.TestServices;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
@@ -17,7 +18,6 @@ import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.workload.PoolShare;
 import io.nyala.storage.config.FileSystemConfig;
 import io.nyala.storage.hdfs.Locations;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -38,7 +38,7 @@ class LocationAccessTest {
           new AccessContext(new UserIdentity("alice", "alice@R", Set.of(), "127.0.0.1"), "q", "s"),
           policies,
           null,
-          new Locations(URI.create("hdfs://cluster"), List.of()),
+          TestServices.locations("hdfs://cluster"),
           location -> List.of(),
           (location, wanted) ->
               Stream.of("hdfs://cluster/open/data/a", "hdfs://cluster/open/data/closed")

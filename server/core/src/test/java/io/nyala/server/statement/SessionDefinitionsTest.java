@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class SessionDefinitionsTest {
   @Test
   void preparedStatementsCannotFillTheMemory() {
-    SessionDefinitions definitions = new SessionDefinitions();
+    SessionDefinitions definitions = new SessionDefinitions(new SessionMemory(Long.MAX_VALUE));
     PreparedText large = new PreparedText(List.of("x".repeat(4 << 20)));
     for (int i = 0; i < 3; i++) {
       definitions.addPrepared("p" + i, large);

@@ -23,6 +23,7 @@ import io.nyala.server.statement.QueryProgress;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementScope;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.error.ErrorCode;
@@ -39,9 +40,7 @@ import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.workload.PoolShare;
-import io.nyala.storage.hdfs.Locations;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -144,7 +143,7 @@ final class GrantLab implements AutoCloseable {
             new AccessContext(session.identity(), "q", "s"),
             inForce,
             catalog,
-            new Locations(URI.create("hdfs://cluster"), List.of()),
+            TestServices.locations("hdfs://cluster"),
             location -> List.of(),
             (location, wanted) -> Optional.empty(),
             PoolShare.NONE);

@@ -14,6 +14,7 @@ import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.cost.LedgerKey.Category;
 import io.nyala.server.store.SharedFiles;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.web.TestWebServer;
 import io.nyala.server.web.route.CostRoutes;
 import io.nyala.server.workload.StatementWorkload;
@@ -92,7 +93,7 @@ class CostLedgerTest {
 
   /** The cost meters and the ledger of one coordinator process. */
   private final class LedgerProcess {
-    final CoordinatorCosts costs = CoordinatorCosts.withoutStorage(() -> now);
+    final CoordinatorCosts costs = TestServices.costs(() -> now);
     final List<CompletableFuture<CostReport>> reports = new ArrayList<>();
     final CostLedger ledger = new CostLedger(CONFIG, costs, directory, () -> reports);
 
@@ -262,7 +263,7 @@ class CostLedgerTest {
     first.charge("bob", 100);
     first.save();
     TestAccessControl policies = new TestAccessControl();
-    MonitoringAccess access = new MonitoringAccess(policies, Set.of("hue"), entry -> {});
+    MonitoringAccess access = TestServices.monitoringAccess(policies, Set.of("hue"), entry -> {});
     try (TestWebServer web =
         new TestWebServer(access, new CostRoutes(second.ledger, access)::addTo)) {
       JsonNode own = new JsonMapper().readTree(web.get("alice", "/api/ui/costs").body());

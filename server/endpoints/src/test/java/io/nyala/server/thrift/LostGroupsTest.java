@@ -9,13 +9,13 @@ import io.nyala.security.kerberos.GroupProvider;
 import io.nyala.security.kerberos.IdentityResolver;
 import io.nyala.security.kerberos.PrincipalMapping;
 import io.nyala.security.kerberos.ProxyRules;
-import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.metadata.MetadataService;
 import io.nyala.server.operation.OperationLimits;
 import io.nyala.server.operation.OperationService;
 import io.nyala.server.operation.ResultMemory;
 import io.nyala.server.session.SessionLimits;
 import io.nyala.server.session.SessionRegistry;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -73,7 +73,7 @@ final class LostGroupsTest {
                 1 << 20, 256 << 10, 10, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER),
             ResultMemory.of(MemoryPool.root("results", 1L << 30)),
             new ActivePools(Pools.ONE_PER_USER),
-            CoordinatorCosts.withoutStorage(CLOCK),
+            TestServices.costs(CLOCK),
             CLOCK)) {
       SessionRegistry sessions =
           new SessionRegistry(

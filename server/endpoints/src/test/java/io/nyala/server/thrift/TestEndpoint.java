@@ -11,7 +11,6 @@ import io.nyala.security.kerberos.IdentityResolver;
 import io.nyala.security.kerberos.PrincipalMapping;
 import io.nyala.security.kerberos.ProxyRules;
 import io.nyala.security.kerberos.StaticGroupProvider;
-import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.metadata.CatalogListing;
 import io.nyala.server.metadata.MetadataService;
 import io.nyala.server.operation.OperationLimits;
@@ -24,6 +23,7 @@ import io.nyala.server.session.takeover.SessionTakeover;
 import io.nyala.server.session.takeover.TakeoverLogin;
 import io.nyala.server.store.SharedStore;
 import io.nyala.server.takeover.TestTakeover;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
@@ -136,7 +136,7 @@ public final class TestEndpoint implements AutoCloseable {
             limits,
             ResultMemory.of(MemoryPool.root("results", 1L << 30)),
             new ActivePools(limits.pools()),
-            CoordinatorCosts.withoutStorage(Clock.systemUTC()),
+            TestServices.costs(Clock.systemUTC()),
             Clock.systemUTC());
     sessions =
         new SessionRegistry(

@@ -15,6 +15,7 @@ import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.http.QueryReadCheck;
 import io.nyala.server.http.StatusServer;
 import io.nyala.server.operation.OperationService;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.server.web.BrowserLogins.LoginServices;
 import io.nyala.spi.config.SiteConfiguration;
@@ -43,7 +44,7 @@ import java.util.function.Consumer;
 public final class TestWebServer implements AutoCloseable {
   /** Access rules without policies, in which hue is the listed administrator. */
   public static final MonitoringAccess ACCESS =
-      new MonitoringAccess(new TestAccessControl(), Set.of("hue"), entry -> {});
+      TestServices.monitoringAccess(new TestAccessControl(), Set.of("hue"), entry -> {});
 
   /** The audit records of accepted and refused logins. */
   final List<AuditRecord> loginRecords = new CopyOnWriteArrayList<>();

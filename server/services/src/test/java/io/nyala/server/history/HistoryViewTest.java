@@ -7,9 +7,9 @@ import io.nyala.security.audit.StatementRecording;
 import io.nyala.server.history.HistoryCluster.Begun;
 import io.nyala.server.history.HistoryCluster.Member;
 import io.nyala.server.history.QuerySearch.Order;
+import io.nyala.server.testing.TestServices;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.spi.tenant.Tenant;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -273,7 +273,7 @@ final class HistoryViewTest {
 
   @Test
   void sortsTheWholePeriodByVisibleFiguresAndReadsFewFiles() throws IOException {
-    cluster.tenants.replace(List.of(Tenant.of("sales")));
+    cluster.tenants.replace(List.of(TestServices.tenant("sales")));
     addEnded("concealed", "", 5, 900);
     addEnded("heavy", "sales", 10, 500);
     addEnded("long", "sales", 9_000, 400);
@@ -300,7 +300,7 @@ final class HistoryViewTest {
 
   @Test
   void countsThatStopAtTheSearchLimitSaySo() throws IOException {
-    cluster.tenants.replace(List.of(Tenant.of("sales")));
+    cluster.tenants.replace(List.of(TestServices.tenant("sales")));
     addEnded("only", "sales", 5, 900);
     member.tick();
     member.storage().close();

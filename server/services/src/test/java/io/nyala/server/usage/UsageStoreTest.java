@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.engine.testing.InMemoryRecords;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.usage.UsageHistory.Point;
 import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.tenant.Tenant;
@@ -35,7 +36,8 @@ final class UsageStoreTest {
     put("history", "{\"points\":[{\"at\":1,\"bytes\":2,\"files\":3}]}");
     put("extra/x", "{\"database\":\"sales\",\"table\":\"t\",\"directory\":\"\",\"at\":8}");
 
-    assertThat(store.read(Tenant.of("sales")).usedAndReserved()).isEqualTo(new FileTotals(75, 4));
+    assertThat(store.read(TestServices.tenant("sales")).usedAndReserved())
+        .isEqualTo(new FileTotals(75, 4));
     assertThat(store.history("sales").points()).containsExactly(new Point(1, 2, 3));
     assertThat(store.extras("sales").get(0).extra())
         .isEqualTo(new UsageStore.Extra("sales", "t", "", 8));

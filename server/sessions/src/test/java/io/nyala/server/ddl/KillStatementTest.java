@@ -10,14 +10,13 @@ import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.statement.RunningQueries;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementSession;
+import io.nyala.server.testing.TestServices;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.workload.PoolShare;
-import io.nyala.storage.hdfs.Locations;
-import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +58,7 @@ class KillStatementTest {
             new AccessContext(session.identity(), "q", "s"),
             policies,
             new TestCatalog(),
-            new Locations(URI.create("file:///"), List.of()),
+            TestServices.locations("file:///"),
             location -> List.of(),
             (location, wanted) -> Optional.empty(),
             PoolShare.NONE);

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nyala.engine.config.Pools;
 import io.nyala.engine.memory.MemoryPool;
 import io.nyala.planner.parser.PreparedText;
-import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.session.Session;
 import io.nyala.server.session.SessionLimits;
 import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -61,7 +61,7 @@ final class BackgroundCompilationsTest {
           new OperationLimits(1 << 20, 1 << 20, 4, 10, 100, Duration.ZERO, Pools.ONE_PER_USER),
           ResultMemory.of(MemoryPool.root("results", 1 << 20)),
           new ActivePools(Pools.ONE_PER_USER),
-          CoordinatorCosts.withoutStorage(Clock.systemUTC()),
+          TestServices.costs(Clock.systemUTC()),
           Clock.systemUTC());
   private final SessionRegistry sessions =
       new SessionRegistry(

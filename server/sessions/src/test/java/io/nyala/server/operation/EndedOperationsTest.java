@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.engine.config.Pools;
 import io.nyala.engine.memory.MemoryPool;
-import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.session.Session;
 import io.nyala.server.session.SessionLimits;
 import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.session.CancellationToken;
@@ -40,7 +40,7 @@ final class EndedOperationsTest {
               1 << 20, 1 << 20, 1, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER),
           ResultMemory.of(MemoryPool.root("results", 1 << 20)),
           new ActivePools(Pools.ONE_PER_USER),
-          CoordinatorCosts.withoutStorage(Clock.systemUTC()),
+          TestServices.costs(Clock.systemUTC()),
           Clock.systemUTC());
   private final SessionRegistry sessions =
       new SessionRegistry(

@@ -6,7 +6,6 @@ import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import io.nyala.engine.config.Pools;
 import io.nyala.engine.memory.MemoryPool;
-import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.query.SqlCompiler;
 import io.nyala.server.session.Session;
 import io.nyala.server.session.SessionLimits;
@@ -15,6 +14,7 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.StatementSession;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -65,7 +65,7 @@ final class OperationServiceTest {
         new OperationLimits(1 << 20, 1 << 20, 2, 10, ended, Duration.ofDays(1), Pools.ONE_PER_USER),
         ResultMemory.of(MemoryPool.root("results", 1 << 20)),
         new ActivePools(Pools.ONE_PER_USER),
-        CoordinatorCosts.withoutStorage(Clock.systemUTC()),
+        TestServices.costs(Clock.systemUTC()),
         Clock.systemUTC());
   }
 

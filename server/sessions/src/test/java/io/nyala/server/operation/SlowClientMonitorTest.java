@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nyala.engine.config.Pools;
 import io.nyala.engine.memory.MemoryPool;
 import io.nyala.engine.spill.SpillSpace;
-import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.session.Session;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.session.CancellationToken;
@@ -69,7 +69,7 @@ final class SlowClientMonitorTest {
             spoolBytes, 1 << 20, 1, 10, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER),
         room,
         new ActivePools(Pools.ONE_PER_USER),
-        CoordinatorCosts.withoutStorage(Clock.systemUTC()),
+        TestServices.costs(Clock.systemUTC()),
         Clock.systemUTC());
   }
 

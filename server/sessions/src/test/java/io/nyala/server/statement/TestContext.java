@@ -2,13 +2,12 @@ package io.nyala.server.statement;
 
 import io.nyala.server.session.SessionLimits;
 import io.nyala.server.session.SessionRegistry;
+import io.nyala.server.testing.TestServices;
 import io.nyala.spi.catalog.CatalogSnapshot;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.workload.PoolShare;
-import io.nyala.storage.hdfs.Locations;
-import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +29,7 @@ public final class TestContext {
         new AccessContext(identity, "q", "s"),
         policies,
         catalog,
-        new Locations(URI.create("file:///"), List.of()),
+        TestServices.locations("file:///"),
         location -> List.of(),
         (location, wanted) -> Optional.empty(),
         PoolShare.NONE);

@@ -59,15 +59,7 @@ public final class FileCache {
       long length,
       long modificationTime,
       String user,
-      boolean usesProlepticGregorian) {
-    /**
-     * Creates a version with {@code usesProlepticGregorian} set to false: dates are decoded with
-     * the calendar declared in the file.
-     */
-    public FileVersion(String path, long fileId, long length, long modificationTime, String user) {
-      this(path, fileId, length, modificationTime, user, false);
-    }
-  }
+      boolean usesProlepticGregorian) {}
 
   /** Checks with HDFS that a file has not changed since the query was planned. */
   @FunctionalInterface
@@ -128,15 +120,6 @@ public final class FileCache {
   /** Returns whether the cache is turned on, which requires capacity for at least one piece. */
   public boolean isEnabled() {
     return capacityBytes >= PIECE_BYTES + PIECE_OVERHEAD_BYTES;
-  }
-
-  /**
-   * Returns a file system that reads one file through the cache.
-   *
-   * @param fileSystem the file system that has just reported this version of the file
-   */
-  public FileSystem wrap(FileSystem fileSystem, FileVersion file) {
-    return isEnabled() ? wrap(fileSystem, file, null, new AtomicLong()) : fileSystem;
   }
 
   /**

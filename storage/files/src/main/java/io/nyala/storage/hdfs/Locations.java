@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.apache.hadoop.conf.Configuration;
-import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
 /**
@@ -48,16 +47,6 @@ public final class Locations {
   private final List<String> reservedPaths = new CopyOnWriteArrayList<>();
 
   /**
-   * Creates a converter for a cluster with a single file system.
-   *
-   * @param defaultFileSystem the cluster's {@code fs.defaultFS}
-   * @param reserved directories that only the server may use
-   */
-  public Locations(URI defaultFileSystem, List<String> reserved) {
-    this(configurationWithDefaultFileSystem(defaultFileSystem), FileSystemConfig.DEFAULT, reserved);
-  }
-
-  /**
    * Creates a converter for a cluster. If a location contains the address of a NameNode, the
    * converter replaces the address with the name of that NameNode's file system.
    *
@@ -82,17 +71,6 @@ public final class Locations {
     for (String name : mounts.namesOf(qualify(new Path(directory)).toString())) {
       reservedPaths.add(MountTable.withSlash(new Path(name).toUri().getPath()));
     }
-  }
-
-  /** Creates a converter that permits no file systems besides those in Hadoop's configuration. */
-  public static Locations of(Configuration site, List<String> reserved) {
-    return new Locations(site, FileSystemConfig.DEFAULT, reserved);
-  }
-
-  private static Configuration configurationWithDefaultFileSystem(URI defaultFileSystem) {
-    Configuration site = new Configuration(false);
-    FileSystem.setDefaultUri(site, defaultFileSystem);
-    return site;
   }
 
   /**

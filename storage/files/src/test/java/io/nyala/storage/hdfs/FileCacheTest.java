@@ -41,7 +41,7 @@ class FileCacheTest {
   }
 
   private FileVersion version(long modified) {
-    return new FileVersion(path.toString(), 5, LENGTH, modified, "");
+    return new FileVersion(path.toString(), 5, LENGTH, modified, "", false);
   }
 
   @ParameterizedTest
@@ -50,7 +50,8 @@ class FileCacheTest {
     FileCache cache = new FileCache(capacity, Duration.ZERO, total -> true, total -> true);
     Random random = new Random(capacity);
     for (int opened = 0; opened < 5; opened++) {
-      try (FSDataInputStream in = cache.wrap(local, version(1)).open(path)) {
+      try (FSDataInputStream in =
+          cache.wrap(local, version(1), null, new AtomicLong()).open(path)) {
         for (int i = 0; i < 60; i++) {
           int from = random.nextInt(LENGTH);
           int length = random.nextInt(Math.min(LENGTH - from, 12 * FileCache.PIECE_BYTES) + 1);
@@ -74,31 +75,31 @@ class FileCacheTest {
   void readsWhatItHasFromTheHeapButOnlyOfAFileThatOpens() throws IOException {
     FileCache cache = new FileCache(1L << 30, Duration.ZERO, total -> true, total -> true);
     byte[] bytes = new byte[LENGTH];
-    try (FSDataInputStream in = cache.wrap(local, version(1)).open(path)) {
+    try (FSDataInputStream in = cache.wrap(local, version(1), null, new AtomicLong()).open(path)) {
       in.readFully(0, bytes);
     }
     byte[] other = new byte[LENGTH];
     Files.write(directory.resolve("f"), other);
-    try (FSDataInputStream in = cache.wrap(local, version(1)).open(path)) {
+    try (FSDataInputStream in = cache.wrap(local, version(1), null, new AtomicLong()).open(path)) {
       in.readFully(0, other);
     }
     assertThat(other).isEqualTo(content);
     assertThat(local.delete(path, false)).isTrue();
-    assertThatThrownBy(() -> cache.wrap(local, version(1)).open(path))
+    assertThatThrownBy(() -> cache.wrap(local, version(1), null, new AtomicLong()).open(path))
         .isInstanceOf(FileNotFoundException.class);
   }
 
   @Test
   void oneRequestFetchesTheAnnouncedBytesOrAWholeSmallFile() throws IOException {
     FileCache cache = new FileCache(1L << 30, Duration.ZERO, total -> true, total -> true);
-    try (FSDataInputStream in = cache.wrap(local, version(1)).open(path)) {
+    try (FSDataInputStream in = cache.wrap(local, version(1), null, new AtomicLong()).open(path)) {
       CachedFileSystem.expectReadsUpTo(in, 3 * FileCache.PIECE_BYTES);
       in.readFully(0, new byte[1]);
     }
     assertThat(cache.bytes() / FileCache.PIECE_BYTES).isEqualTo(3);
-    FileVersion small = new FileVersion(path.toString(), 5, 300_000, 2, "");
+    FileVersion small = new FileVersion(path.toString(), 5, 300_000, 2, "", false);
     byte[] end = new byte[8];
-    try (FSDataInputStream in = cache.wrap(local, small).open(path)) {
+    try (FSDataInputStream in = cache.wrap(local, small, null, new AtomicLong()).open(path)) {
       in.readFully(299_992, end);
     }
     assertThat(end).isEqualTo(Arrays.copyOfRange(content, 299_992, 300_000));
@@ -109,12 +110,12 @@ class FileCacheTest {
   void anotherVersionIsAnotherFile() throws IOException {
     FileCache cache = new FileCache(1L << 30, Duration.ZERO, total -> true, total -> true);
     byte[] bytes = new byte[100];
-    try (FSDataInputStream in = cache.wrap(local, version(1)).open(path)) {
+    try (FSDataInputStream in = cache.wrap(local, version(1), null, new AtomicLong()).open(path)) {
       in.readFully(0, bytes);
     }
     content[50]++;
     Files.write(directory.resolve("f"), content);
-    try (FSDataInputStream in = cache.wrap(local, version(2)).open(path)) {
+    try (FSDataInputStream in = cache.wrap(local, version(2), null, new AtomicLong()).open(path)) {
       in.readFully(0, bytes);
     }
     assertThat(bytes).isEqualTo(Arrays.copyOf(content, 100));
@@ -125,7 +126,7 @@ class FileCacheTest {
     FileCache cache = new FileCache(1L << 30, Duration.ofHours(1), total -> true, total -> true);
     byte[] bytes = new byte[100];
     assertThat(cache.footerCache().wasOpenedRecently(version(1))).isFalse();
-    try (FSDataInputStream in = cache.wrap(local, version(1)).open(path)) {
+    try (FSDataInputStream in = cache.wrap(local, version(1), null, new AtomicLong()).open(path)) {
       in.readFully(0, bytes);
     }
     assertThat(cache.footerCache().wasOpenedRecently(version(1))).isTrue();
@@ -164,7 +165,7 @@ class FileCacheTest {
             memory::trySetReservedBytes,
             memory::trySetReservedBytes);
     byte[] bytes = new byte[100];
-    try (FSDataInputStream in = cache.wrap(local, version(1)).open(path)) {
+    try (FSDataInputStream in = cache.wrap(local, version(1), null, new AtomicLong()).open(path)) {
       for (int piece = 0; piece < 7; piece++) {
         in.readFully((long) piece * FileCache.PIECE_BYTES, bytes);
         assertThat(cache.bytes()).isEqualTo(memory.reservedBytes()).isPositive();
@@ -217,7 +218,7 @@ class FileCacheTest {
   void aLargeReadFillsItsPartOfTheArrayAndTheCache() throws IOException {
     FileCache cache = new FileCache(1L << 30, Duration.ZERO, total -> true, total -> true);
     byte[] bytes = new byte[LENGTH];
-    try (FSDataInputStream in = cache.wrap(local, version(1)).open(path)) {
+    try (FSDataInputStream in = cache.wrap(local, version(1), null, new AtomicLong()).open(path)) {
       in.readFully(0, bytes, 0, 50);
       in.readFully(50, bytes, 50, LENGTH - 50);
     }

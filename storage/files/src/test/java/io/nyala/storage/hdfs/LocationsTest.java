@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.spi.error.NyalaException;
-import java.net.URI;
+import io.nyala.storage.config.FileSystemConfig;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LocationsTest {
   private final Locations locations =
-      new Locations(URI.create("hdfs://cluster"), List.of("/user/nyala/.nyala/commits"));
+      new Locations(
+          siteOf("hdfs://cluster"),
+          FileSystemConfig.DEFAULT,
+          List.of("/user/nyala/.nyala/commits"));
 
   @ParameterizedTest
   @CsvSource({
@@ -95,7 +98,8 @@ class LocationsTest {
     site.set("dfs.namenode.rpc-address.cluster.a", "localhost:24820");
     site.set("dfs.namenode.rpc-address.cluster.b", "localhost:24821");
     site.set("dfs.namenode.rpc-address.other", "localhost:8020");
-    assertThat(Locations.of(site, List.of()).normalize(location)).isEqualTo(expected);
+    assertThat(new Locations(site, FileSystemConfig.DEFAULT, List.of()).normalize(location))
+        .isEqualTo(expected);
   }
 
   @ParameterizedTest
@@ -106,7 +110,7 @@ class LocationsTest {
     site.set("dfs.nameservices", "cluster");
     site.set("dfs.namenode.rpc-address.cluster", "localhost:24820");
     for (String name : List.of("", "hdfs://cluster", "hdfs://127.0.0.1:24820")) {
-      assertThat(Locations.of(site, List.of()).normalize(name + "/a"))
+      assertThat(new Locations(site, FileSystemConfig.DEFAULT, List.of()).normalize(name + "/a"))
           .isEqualTo(defaultFileSystem + "/a");
     }
   }
@@ -115,9 +119,15 @@ class LocationsTest {
   void aSingleNameNodeHasOneNameToo() {
     Configuration site = new Configuration(false);
     site.set("fs.defaultFS", "hdfs://localhost:8020");
-    Locations single = Locations.of(site, List.of());
+    Locations single = new Locations(site, FileSystemConfig.DEFAULT, List.of());
     assertThat(single.normalize("hdfs://127.0.0.1/secret"))
         .isEqualTo(single.normalize("/secret"))
         .isEqualTo("hdfs://localhost:8020/secret");
+  }
+
+  private static Configuration siteOf(String defaultFileSystem) {
+    Configuration site = new Configuration(false);
+    site.set("fs.defaultFS", defaultFileSystem);
+    return site;
   }
 }

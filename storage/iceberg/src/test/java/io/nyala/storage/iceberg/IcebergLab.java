@@ -15,6 +15,7 @@ import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.wire.WireReader;
 import io.nyala.spi.wire.WireWriter;
+import io.nyala.storage.config.FileSystemConfig;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.testing.StorageFixture;
 import io.nyala.storage.hdfs.HdfsAccess;
@@ -42,7 +43,7 @@ final class IcebergLab {
     this.tables =
         new IcebergTables(
             new HdfsAccess(hadoop),
-            Locations.of(hadoop, List.of()),
+            new Locations(hadoop, FileSystemConfig.DEFAULT, List.of()),
             config,
             table -> List.of(),
             Runnable::run);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.config.SiteConfiguration;
+import io.nyala.storage.config.FileSystemConfig;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.testing.StorageFixture;
 import io.nyala.storage.hdfs.HdfsAccess;
@@ -66,7 +67,7 @@ final class ManifestDirectoriesTest {
         new ManifestDirectories(
             new IcebergTables(
                 new HdfsAccess(site),
-                Locations.of(site, List.of()),
+                new Locations(site, FileSystemConfig.DEFAULT, List.of()),
                 config,
                 name -> List.of(),
                 Runnable::run),
@@ -157,7 +158,7 @@ final class ManifestDirectoriesTest {
   @Test
   void noWriteMakesAManifestUnreadable() throws IOException {
     Configuration site = StorageFixture.hadoop();
-    Locations locations = Locations.of(site, List.of());
+    Locations locations = new Locations(site, FileSystemConfig.DEFAULT, List.of());
     String location = locations.normalize(table.location());
     var permitted =
         new PermittedDirectories(new TableName("d", "t"), List.of(location), List.of(), locations);

@@ -1,6 +1,7 @@
 package io.nyala.storage.metastore;
 
 import io.nyala.storage.avro.schema.AvroSchemaFiles;
+import io.nyala.storage.config.FileSystemConfig;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.testing.StorageFixture;
 import io.nyala.storage.hdfs.HdfsAccess;
@@ -30,7 +31,8 @@ public final class MetastoreFixture {
         config,
         new TableClassifier() {},
         Set::of,
-        new AvroSchemaFiles(new HdfsAccess(site), Locations.of(site, List.of())));
+        new AvroSchemaFiles(
+            new HdfsAccess(site), new Locations(site, FileSystemConfig.DEFAULT, List.of())));
   }
 
   /** Returns a router without REST catalogs. */

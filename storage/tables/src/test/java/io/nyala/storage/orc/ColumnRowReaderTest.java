@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.orc.OrcProto.ColumnEncoding;
 import org.apache.orc.OrcProto.Stream.Kind;
@@ -89,7 +90,9 @@ class ColumnRowReaderTest {
         (CachedFileSystem)
             cache.wrap(
                 FileSystem.getLocal(StorageFixture.hadoop()),
-                new FileVersion("/f", 5, 1000, 1, ""));
+                new FileVersion("/f", 5, 1000, 1, "", false),
+                null,
+                new AtomicLong());
     for (long estimate : new long[] {1, 1, ROWS * (long) TEXT}) {
       assertThat(files.decodedColumn(3, 1)).isNull();
       assertAllRows(

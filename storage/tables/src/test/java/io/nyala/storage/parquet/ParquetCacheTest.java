@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.parquet.hadoop.metadata.ParquetMetadata;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,7 +80,9 @@ class ParquetCacheTest {
             new FileCache(1 << 30, Duration.ofHours(1), total -> true, total -> true)
                 .wrap(
                     FileSystem.getLocal(hadoop()),
-                    new FileVersion(path, 5, file.toFile().length(), 1, ""));
+                    new FileVersion(path, 5, file.toFile().length(), 1, "", false),
+                    null,
+                    new AtomicLong());
     ScanSpec scan = scan(COLUMNS, Map.of());
     TestMemory memory = new TestMemory(1 << 30);
     ParquetReaders.open(files, scan, whole(file, PARQUET), 1000, memory).close();

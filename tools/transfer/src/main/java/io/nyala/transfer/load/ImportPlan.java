@@ -37,11 +37,7 @@ public final class ImportPlan {
    * @param storesZones whether a new table can have a TIMESTAMP WITH LOCAL TIME ZONE
    */
   public record ColumnChoices(
-      Map<String, DataType> types, Set<String> skipped, boolean storesZones) {
-    public ColumnChoices(Map<String, DataType> types, Set<String> skipped) {
-      this(types, skipped, true);
-    }
-  }
+      Map<String, DataType> types, Set<String> skipped, boolean storesZones) {}
 
   private final List<IncomingFile> sources;
   private final ColumnChoices choices;

@@ -317,7 +317,7 @@ class PlainCellsTest {
     try (ImportFiles files = new ImportFiles(options)) {
       files.add(file, console);
       ImportPlan plan =
-          new ImportPlan(files, List.of(), new ImportPlan.ColumnChoices(Map.of(), Set.of()));
+          new ImportPlan(files, List.of(), new ImportPlan.ColumnChoices(Map.of(), Set.of(), true));
       Files.writeString(file, "k,v\nä,01\nb,2\n", ISO_8859_1);
       assertThatThrownBy(() -> plan.read(batch -> {}))
           .hasMessageContaining("The file changed while it was read");
@@ -377,7 +377,8 @@ class PlainCellsTest {
                             console)
                         : SchemalessFile.ofCsv(grid, options, console));
             ImportPlan plan =
-                new ImportPlan(files, table, new ImportPlan.ColumnChoices(Map.of(), Set.of()));
+                new ImportPlan(
+                    files, table, new ImportPlan.ColumnChoices(Map.of(), Set.of(), true));
             results.add(plan.columns().toString());
             plan.read(
                 batch -> {

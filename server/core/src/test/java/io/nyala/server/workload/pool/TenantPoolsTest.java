@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.engine.config.Pools;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.workload.StatementWorkload;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.session.SqlDialect;
@@ -61,7 +62,7 @@ final class TenantPoolsTest {
                 List.of(),
                 Instant.EPOCH,
                 SqlDialect.HIVE),
-            Tenant.of("hr", "staff")));
+            TestServices.tenant("hr", "staff")));
   }
 
   /** Returns a statement of a session that has run SET ROLE NONE. */

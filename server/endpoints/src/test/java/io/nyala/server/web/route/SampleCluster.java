@@ -23,6 +23,7 @@ import io.nyala.server.history.TestHistories;
 import io.nyala.server.ledger.CostLedger;
 import io.nyala.server.ledger.LedgerConfig;
 import io.nyala.server.store.SharedFiles;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.server.web.QueryProfileRoutes;
 import io.nyala.server.web.TestWebServer;
@@ -42,7 +43,6 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.rpc.RpcAddress;
 import io.nyala.spi.tenant.StorageUsage;
-import io.nyala.spi.tenant.Tenant;
 import io.nyala.spi.workload.FairSlotQueue.PoolLoad;
 import io.nyala.storage.health.HdfsState;
 import io.nyala.storage.health.HdfsState.DataNodeState;
@@ -102,7 +102,7 @@ final class SampleCluster implements AutoCloseable {
   }
 
   SampleCluster(TestAccessControl policies) throws IOException {
-    access = new MonitoringAccess(policies, Set.of("hue"), audited::add);
+    access = TestServices.monitoringAccess(policies, Set.of("hue"), audited::add);
     history = TestHistories.inMemory(access);
     addQueries(System.currentTimeMillis());
     web = new TestWebServer(access, this::addRoutes);
@@ -174,8 +174,8 @@ final class SampleCluster implements AutoCloseable {
   }
 
   private void addCostAndAuditRoutes(WebRoutes routes) {
-    CoordinatorCosts costs = CoordinatorCosts.withoutStorage(Clock.systemUTC());
-    costs.tenants().replace(List.of(Tenant.of("batch")));
+    CoordinatorCosts costs = TestServices.costs(Clock.systemUTC());
+    costs.tenants().replace(List.of(TestServices.tenant("batch")));
     costs
         .totals()
         .add(

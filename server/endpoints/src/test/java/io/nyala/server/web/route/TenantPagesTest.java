@@ -16,6 +16,7 @@ import io.nyala.server.schedule.LandingTables;
 import io.nyala.server.schedule.ScheduleStatus;
 import io.nyala.server.schedule.ScheduleStatus.LatestRun;
 import io.nyala.server.statement.CompiledStatement;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.server.web.TestWebServer;
 import io.nyala.server.web.WebRoutes;
@@ -89,7 +90,7 @@ final class TenantPagesTest {
     Tenants tenants = new Tenants(user -> ROLES.getOrDefault(user.user(), Set.of()));
     tenants.replace(
         List.of(
-            Tenant.of("hr", "people"),
+            TestServices.tenant("hr", "people"),
             new Tenant(
                 "sales",
                 List.of("sales", "sales_raw"),

@@ -9,6 +9,7 @@ import io.nyala.engine.testing.InMemoryRecords;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.server.access.MonitoringAccess;
+import io.nyala.server.testing.TestServices;
 import io.nyala.server.web.TestWebServer;
 import io.nyala.server.web.route.PoolRoutes;
 import io.nyala.server.workload.admission.InMemoryQueue;
@@ -21,7 +22,6 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.ServiceObject;
 import io.nyala.spi.security.UserIdentity;
-import io.nyala.spi.tenant.Tenant;
 import io.nyala.spi.tenant.Tenants;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -69,7 +69,7 @@ final class PoolControlTest {
   }
 
   private TestWebServer openWebServer() throws IOException {
-    MonitoringAccess access = new MonitoringAccess(policies, Set.of("hue"), entry -> {});
+    MonitoringAccess access = TestServices.monitoringAccess(policies, Set.of("hue"), entry -> {});
     return new TestWebServer(
         access,
         new PoolRoutes(store, report, access, audit, () -> Optional.of("wrong file"))::addTo);
@@ -192,7 +192,8 @@ final class PoolControlTest {
     Tenants tenants =
         new Tenants(user -> user.user().equals("alice") ? Set.of("sales_readers") : Set.of());
     pools.follow(tenants);
-    tenants.replace(List.of(Tenant.of("sales", "sales"), Tenant.of("hr", "hr")));
+    tenants.replace(
+        List.of(TestServices.tenant("sales", "sales"), TestServices.tenant("hr", "hr")));
     return tenants;
   }
 

@@ -2,8 +2,8 @@ package io.nyala.server.session.takeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.server.testing.TestServices;
 import io.nyala.spi.security.UserIdentity;
-import io.nyala.spi.tenant.Tenant;
 import io.nyala.spi.tenant.Tenants;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +14,7 @@ final class StateBudgetTest {
   @Test
   void noNumberOfUsersTakesTheReserveOfAnotherTenant() {
     Tenants tenants = new Tenants(user -> Set.of(user.user().charAt(0) + "_readers"));
-    tenants.replace(List.of(Tenant.of("a", "a"), Tenant.of("b", "b")));
+    tenants.replace(List.of(TestServices.tenant("a", "a"), TestServices.tenant("b", "b")));
     StateBudget budget = new StateBudget(400, tenants);
 
     assertThat(
