@@ -28,6 +28,7 @@ import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.VectorBatch;
+import io.nyala.storage.commit.TestWrites;
 import io.nyala.storage.commit.WriteTransaction;
 import io.nyala.storage.format.testing.Rows;
 import io.nyala.storage.hdfs.testing.TestMemory;
@@ -129,9 +130,13 @@ class LiveMetastoreTest {
     TableSnapshot table = coordinator.catalog().openSnapshot().table(FLIGHTS).orElseThrow();
     String queryId = "query_" + System.nanoTime() + "_" + queries++;
     WriteTransaction write =
-        coordinator
-            .writeTransactions()
-            .begin(table, queryId, overwrite, new CancellationToken(), 10_000);
+        TestWrites.begin(
+            coordinator.writeTransactions(),
+            table,
+            queryId,
+            overwrite,
+            new CancellationToken(),
+            10_000);
     WriteSpec spec =
         new WriteSpec(
             FLIGHTS,
@@ -154,7 +159,7 @@ class LiveMetastoreTest {
         new HdfsBatchSinkFactory(hadoop, config(), Runnable::run)
             .open(spec, "0", context(queryId, 4096, memory, FaultPoints.NONE));
     sink.append(Rows.batch(table.allColumns().stream().map(Column::type).toList(), rows)).join();
-    return write.commit(sink.finish().join(), "");
+    return TestWrites.commit(write, sink.finish().join(), "");
   }
 
   private List<List<Object>> select(Optional<BitSet> buckets) {
@@ -319,20 +324,32 @@ class LiveMetastoreTest {
     createFlights();
     TableSnapshot table = storage.catalog().openSnapshot().table(FLIGHTS).orElseThrow();
     WriteTransaction first =
-        storage
-            .writeTransactions()
-            .begin(table, "first" + System.nanoTime(), true, new CancellationToken(), 5_000);
+        TestWrites.begin(
+            storage.writeTransactions(),
+            table,
+            "first" + System.nanoTime(),
+            true,
+            new CancellationToken(),
+            5_000);
     assertThatThrownBy(
             () ->
-                storage
-                    .writeTransactions()
-                    .begin(table, "second" + System.nanoTime(), true, new CancellationToken(), 300))
+                TestWrites.begin(
+                    storage.writeTransactions(),
+                    table,
+                    "second" + System.nanoTime(),
+                    true,
+                    new CancellationToken(),
+                    300))
         .hasMessageContaining("locked");
     first.abort();
     WriteTransaction third =
-        storage
-            .writeTransactions()
-            .begin(table, "third" + System.nanoTime(), true, new CancellationToken(), 5_000);
+        TestWrites.begin(
+            storage.writeTransactions(),
+            table,
+            "third" + System.nanoTime(),
+            true,
+            new CancellationToken(),
+            5_000);
     third.abort();
     assertThat(storage.hdfs().statusOrNull(new Path(third.stagingLocation()))).isNull();
   }

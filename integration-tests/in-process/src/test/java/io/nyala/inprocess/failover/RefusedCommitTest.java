@@ -12,6 +12,9 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.source.SinkReport;
+import io.nyala.storage.commit.WriteTransaction.TargetOutput;
+import io.nyala.storage.commit.WriteTransactionService.Target;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,6 +23,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
@@ -379,9 +383,15 @@ final class RefusedCommitTest {
         server
             .storage()
             .writeTransactions()
-            .begin(authorized, "q", true, new CancellationToken(), 1_000);
+            .begin(
+                List.of(new Target(authorized, "q", true, List.of(), authorized.location())),
+                Set.of(),
+                "",
+                new CancellationToken(),
+                1_000);
     replaceTableWithoutLocks();
-    assertThatThrownBy(() -> write.commit(List.of(), "p=1"))
+    TargetOutput nothing = new TargetOutput(new SinkReport(List.of(), List.of()), "p=1", false);
+    assertThatThrownBy(() -> write.commit(List.of(nothing)))
         .hasMessageContaining("another owner or location");
     assertThat(run("show partitions t").rows()).isEmpty();
   }

@@ -638,14 +638,11 @@ public final class LocalServer implements AutoCloseable {
   public void whileWriting(String user, String table, Runnable meanwhile) {
     TableSnapshot written =
         storage.catalog().openSnapshot().table(new TableName("default", table)).orElseThrow();
+    WriteTransactionService writes = storage.writeTransactions();
+    var target =
+        new WriteTransactionService.Target(written, "write", false, List.of(), written.location());
     WriteTransaction write =
-        storage
-            .writeTransactions()
-            .begin(
-                List.of(new WriteTransactionService.Target(written, "write", false)),
-                user,
-                new CancellationToken(),
-                0);
+        writes.begin(List.of(target), Set.of(), user, new CancellationToken(), 0);
     meanwhile.run();
     write.abort();
   }

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.AfterEach;
@@ -120,7 +121,8 @@ class EarlierWriteTest {
     return coordinator
         .writeTransactions()
         .begin(
-            List.of(new WriteTransactionService.Target(table, queryId, overwrite, List.of(taken))),
+            List.of(TestWrites.target(table, queryId, overwrite, List.of(taken))),
+            Set.of(),
             user,
             new CancellationToken(),
             0);
@@ -138,7 +140,7 @@ class EarlierWriteTest {
     WrittenFile file =
         new WrittenFile(staged, partition, values, name, OptionalInt.empty(), 1, name.length());
     try {
-      write.commit(List.of(file), "");
+      TestWrites.commit(write, List.of(file), "");
     } finally {
       write.abort();
     }
@@ -275,15 +277,12 @@ class EarlierWriteTest {
       List<WriteTransactionService.Target> targets =
           Stream.of(TABLE, other)
               .map(name -> snapshot.table(name).orElseThrow())
-              .map(
-                  table ->
-                      new WriteTransactionService.Target(
-                          table, "earlier-" + table.name().table(), false))
+              .map(table -> TestWrites.target(table, "earlier-" + table.name().table(), false))
               .toList();
       WriteTransaction write =
-          failing.writeTransactions().begin(targets, "ann", new CancellationToken(), 0);
+          failing.writeTransactions().begin(targets, Set.of(), "ann", new CancellationToken(), 0);
       WriteTransaction.TargetOutput nothing =
-          new WriteTransaction.TargetOutput(new SinkReport(List.of(), List.of()), "");
+          new WriteTransaction.TargetOutput(new SinkReport(List.of(), List.of()), "", false);
       assertThatThrownBy(() -> write.commit(List.of(nothing, nothing)))
           .hasMessageContaining("injected");
     }
@@ -305,13 +304,12 @@ class EarlierWriteTest {
     TableSnapshot unreachable =
         DirectoryTarget.asTableSnapshot(
             "nowhere:/d", StorageFormats.orc(Map.of()), columns("a", DataType.BIGINT));
-    WriteTransactionService.Target target =
-        new WriteTransactionService.Target(unreachable, "q", true);
+    WriteTransactionService.Target target = TestWrites.target(unreachable, "q", true);
     assertThatThrownBy(
             () ->
                 storage
                     .writeTransactions()
-                    .begin(List.of(target), "bob", new CancellationToken(), 0))
+                    .begin(List.of(target), Set.of(), "bob", new CancellationToken(), 0))
         .hasMessageContaining("nowhere");
     assertThat(storage.commits().locks().list(Optional.empty(), Optional.empty())).isEmpty();
   }

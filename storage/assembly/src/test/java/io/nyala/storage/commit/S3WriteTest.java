@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.EtagSource;
@@ -117,7 +118,7 @@ class S3WriteTest {
     assertThat(objects())
         .singleElement()
         .satisfies(receipt -> assertThat(receipt.getLen()).isLessThan(1_000));
-    write.commit(report, "");
+    TestWrites.commit(write, report, "");
     assertThat(objects())
         .singleElement()
         .satisfies(
@@ -196,7 +197,8 @@ class S3WriteTest {
     WriteTransaction write = begin(storage, true);
     SinkReport report = stage(write, List.of(List.of(2L, "x"), List.of(3L, "y")));
     storage.hdfs().abortUploads(new Path(report.files().get(0).stagingPath()).getParent());
-    assertThatThrownBy(() -> write.commit(report, "")).hasMessageContaining("No rows were written");
+    assertThatThrownBy(() -> TestWrites.commit(write, report, ""))
+        .hasMessageContaining("No rows were written");
     assertThat(values()).containsExactly(1L);
     assertThat(objects()).hasSize(1);
   }
@@ -264,10 +266,11 @@ class S3WriteTest {
       out.write(7);
     }
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
-    var target =
-        new WriteTransactionService.Target(table, "load", false, List.of(source.toString()));
+    var target = TestWrites.target(table, "load", false, List.of(source.toString()));
     WriteTransaction write =
-        storage.writeTransactions().begin(List.of(target), "", new CancellationToken(), 1_000);
+        storage
+            .writeTransactions()
+            .begin(List.of(target), Set.of(), "", new CancellationToken(), 1_000);
     write.stageLoadDataFiles();
     try (var out = bucket().create(source, false)) { // as if the rename had ended after its copy
       out.write(7);
@@ -305,10 +308,13 @@ class S3WriteTest {
 
   private static WriteTransaction begin(CoordinatorStorage coordinator, boolean overwrite) {
     TableSnapshot table = coordinator.catalog().openSnapshot().table(TABLE).orElseThrow();
-    return coordinator
-        .writeTransactions()
-        .begin(
-            table, "query_" + NAMES.incrementAndGet(), overwrite, new CancellationToken(), 1_000);
+    return TestWrites.begin(
+        coordinator.writeTransactions(),
+        table,
+        "query_" + NAMES.incrementAndGet(),
+        overwrite,
+        new CancellationToken(),
+        1_000);
   }
 
   private SinkReport stage(WriteTransaction write, List<List<Object>> rows) {
@@ -351,7 +357,7 @@ class S3WriteTest {
 
   private void insert(CoordinatorStorage coordinator, boolean overwrite, List<List<Object>> rows) {
     WriteTransaction write = begin(coordinator, overwrite);
-    write.commit(stage(write, rows), "");
+    TestWrites.commit(write, stage(write, rows), "");
   }
 
   private List<Object> values() {

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileUtil;
@@ -131,7 +132,8 @@ class UserWriteTest {
         coordinator
             .writeTransactions()
             .begin(
-                List.of(new WriteTransactionService.Target(table, queryId, overwrite)),
+                List.of(TestWrites.target(table, queryId, overwrite)),
+                Set.of(),
                 user,
                 new CancellationToken(),
                 1_000);
@@ -160,7 +162,7 @@ class UserWriteTest {
               .actingAs(decision)
               .open(spec, "0", context(queryId, 64, new TestMemory(1 << 30), FaultPoints.NONE));
       sink.append(Rows.batch(table.allColumns().stream().map(Column::type).toList(), rows)).join();
-      write.commit(sink.finish().join(), "");
+      TestWrites.commit(write, sink.finish().join(), "");
     } finally {
       write.abort();
     }
@@ -522,16 +524,15 @@ class UserWriteTest {
           unlucky
               .writeTransactions()
               .begin(
-                  List.of(
-                      new WriteTransactionService.Target(
-                          table, "q", false, List.of("guarded:" + source))),
+                  List.of(TestWrites.target(table, "q", false, List.of("guarded:" + source))),
+                  Set.of(),
                   "ann",
                   new CancellationToken(),
                   1_000);
       String staged = write.stageLoadDataFiles().get(0);
       assertThat(source).doesNotExist();
       WrittenFile file = new WrittenFile(staged, "", List.of(), "q.0", OptionalInt.empty(), 1, 1);
-      assertThatThrownBy(() -> write.commit(List.of(file), ""))
+      assertThatThrownBy(() -> TestWrites.commit(write, List.of(file), ""))
           .hasMessageContaining("No rows were written");
     }
     assertThat(source).hasContent("1");
@@ -656,7 +657,8 @@ class UserWriteTest {
                   refused
                       .writeTransactions()
                       .begin(
-                          List.of(new WriteTransactionService.Target(table, "q", false, taken)),
+                          List.of(TestWrites.target(table, "q", false, taken)),
+                          Set.of(),
                           "bob",
                           new CancellationToken(),
                           1_000))
@@ -678,7 +680,8 @@ class UserWriteTest {
     storage
         .writeTransactions()
         .begin(
-            List.of(new WriteTransactionService.Target(table, "q", false)),
+            List.of(TestWrites.target(table, "q", false)),
+            Set.of(),
             "ann",
             new CancellationToken(),
             1_000)
@@ -695,7 +698,8 @@ class UserWriteTest {
       failing
           .writeTransactions()
           .begin(
-              List.of(new WriteTransactionService.Target(table, "q", false)),
+              List.of(TestWrites.target(table, "q", false)),
+              Set.of(),
               "ann",
               new CancellationToken(),
               1_000)
@@ -765,9 +769,8 @@ class UserWriteTest {
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
     assertThatThrownBy(
             () ->
-                storage
-                    .writeTransactions()
-                    .begin(table, "q", false, new CancellationToken(), 1_000))
+                TestWrites.begin(
+                    storage.writeTransactions(), table, "q", false, new CancellationToken(), 1_000))
         .hasMessageContaining("the statement has no user");
     assertThatThrownBy(() -> storage.editors().catalogEditor().dropTable(TABLE, true))
         .hasMessageContaining("the statement has no user");

@@ -54,6 +54,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
@@ -117,10 +118,7 @@ class WriteTransactionTest {
       CoordinatorStorage coordinator, boolean overwrite, List<List<Object>> rows) {
     TableSnapshot table = coordinator.catalog().openSnapshot().table(TABLE).orElseThrow();
     String queryId = "query_" + queries++;
-    WriteTransaction write =
-        coordinator
-            .writeTransactions()
-            .begin(table, queryId, overwrite, new CancellationToken(), 1_000);
+    WriteTransaction write = beginOne(coordinator, table, queryId, overwrite);
     WriteSpec spec =
         new WriteSpec(
             TABLE,
@@ -144,7 +142,7 @@ class WriteTransactionTest {
     if (!rows.isEmpty()) {
       sink.append(Rows.batch(table.allColumns().stream().map(Column::type).toList(), rows)).join();
     }
-    return write.commit(sink.finish().join(), "");
+    return TestWrites.commit(write, sink.finish().join(), "");
   }
 
   private static List<Object> values(CoordinatorStorage coordinator) {
@@ -320,13 +318,12 @@ class WriteTransactionTest {
   void recoveryLeavesLiveWritesAlone() {
     create(List.of());
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
-    WriteTransaction write =
-        storage.writeTransactions().begin(table, "live", false, new CancellationToken(), 1_000);
+    WriteTransaction write = beginOne(storage, table, "live", false);
     assertThat(storage.writeTransactions().recover()).isZero();
     try (CoordinatorStorage other = coordinator("two", FaultPoints.NONE)) {
       assertThat(other.writeTransactions().recover()).isZero();
     }
-    assertThat(write.commit(List.of(), "").rows()).isZero();
+    assertThat(TestWrites.commit(write, List.of(), "").rows()).isZero();
   }
 
   @Test
@@ -335,12 +332,15 @@ class WriteTransactionTest {
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
     CancellationToken early = new CancellationToken();
     WriteTransaction cancelled =
-        storage.writeTransactions().begin(table, "q1", false, early, 1_000);
+        TestWrites.begin(storage.writeTransactions(), table, "q1", false, early, 1_000);
     assertThat(early.cancel(new NyalaException(ErrorCode.CANCELED, "enough"))).isTrue();
-    assertThatThrownBy(() -> cancelled.commit(List.of(), "")).hasMessage("enough");
+    assertThatThrownBy(() -> TestWrites.commit(cancelled, List.of(), "")).hasMessage("enough");
     assertNothingLeft();
     CancellationToken late = new CancellationToken();
-    storage.writeTransactions().begin(table, "q2", false, late, 1_000).commit(List.of(), "");
+    TestWrites.commit(
+        TestWrites.begin(storage.writeTransactions(), table, "q2", false, late, 1_000),
+        List.of(),
+        "");
     assertThat(late.cancel(new NyalaException(ErrorCode.CANCELED, "enough"))).isFalse();
     late.check();
   }
@@ -349,8 +349,7 @@ class WriteTransactionTest {
   void abortRemovesStagingAndMayBeRepeated() throws IOException {
     create(List.of());
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
-    WriteTransaction write =
-        storage.writeTransactions().begin(table, "q", false, new CancellationToken(), 1_000);
+    WriteTransaction write = beginOne(storage, table, "q", false);
     assertThat(Path.of(java.net.URI.create(write.stagingLocation()))).isDirectory();
     write.abort();
     write.abort();
@@ -378,7 +377,8 @@ class WriteTransactionTest {
     return coordinator
         .writeTransactions()
         .begin(
-            List.of(new WriteTransactionService.Target(table, queryId, false, files)),
+            List.of(TestWrites.target(table, queryId, false, files)),
+            Set.of(),
             "",
             new CancellationToken(),
             1_000);
@@ -408,7 +408,7 @@ class WriteTransactionTest {
     List<String> staged = write.stageLoadDataFiles();
     assertThat(directory.resolve("in")).isEmptyDirectory();
     assertThat(names(storage)).isEmpty();
-    write.commit(List.of(taken(staged.get(0), "1.a"), taken(staged.get(1), "1.b")), "");
+    TestWrites.commit(write, List.of(taken(staged.get(0), "1.a"), taken(staged.get(1), "1.b")), "");
     assertThat(names(storage)).containsExactly("1.a", "1.b");
     assertThat(storage.catalog().metastore().table(TABLE).orElseThrow().parameters())
         .containsEntry("numFiles", "2")
@@ -431,7 +431,8 @@ class WriteTransactionTest {
       assertThatThrownBy(
               () -> {
                 List<String> staged = write.stageLoadDataFiles();
-                write.commit(List.of(taken(staged.get(0), "1.a"), taken(staged.get(1), "1.b")), "");
+                TestWrites.commit(
+                    write, List.of(taken(staged.get(0), "1.a"), taken(staged.get(1), "1.b")), "");
               })
           .hasMessageContaining("injected");
       if (time == 1) {
@@ -476,7 +477,9 @@ class WriteTransactionTest {
     try (CoordinatorStorage slow = coordinator("one", recoverMeanwhile)) {
       WriteTransaction write = load(slow, List.of(file("a"), file("b")));
       assertThatThrownBy(
-              () -> write.commit(List.of(taken(write.stageLoadDataFiles().get(1), "1.b")), ""))
+              () ->
+                  TestWrites.commit(
+                      write, List.of(taken(write.stageLoadDataFiles().get(1), "1.b")), ""))
           .isInstanceOf(NyalaException.class);
       write.abort();
       WriteTransaction late = load(slow, List.of(file("a"), file("b")));
@@ -513,9 +516,8 @@ class WriteTransactionTest {
     return coordinator
         .writeTransactions()
         .begin(
-            List.of(
-                new WriteTransactionService.Target(table, "q", false),
-                new WriteTransactionService.Target(plain, "q-2", true)),
+            List.of(TestWrites.target(table, "q", false), TestWrites.target(plain, "q-2", true)),
+            Set.of(),
             "",
             new CancellationToken(),
             1_000);
@@ -529,7 +531,7 @@ class WriteTransactionTest {
       Files.writeString(staged, "x");
       outputs.add(
           new WriteTransaction.TargetOutput(
-              new SinkReport(List.of(taken(staged.toString(), "q.x")), List.of()), ""));
+              new SinkReport(List.of(taken(staged.toString(), "q.x")), List.of()), "", false));
     }
     return outputs;
   }
@@ -553,8 +555,7 @@ class WriteTransactionTest {
             now.parameters(),
             now.viewText(),
             now.snapshotId());
-    WriteTransaction write =
-        storage.writeTransactions().begin(planned, "q", false, new CancellationToken(), 1_000);
+    WriteTransaction write = beginOne(storage, planned, "q", false);
     WrittenFile file =
         new WrittenFile(
             write.stagingLocation() + "/x",
@@ -564,7 +565,7 @@ class WriteTransactionTest {
             OptionalInt.empty(),
             1,
             1);
-    assertThatThrownBy(() -> write.commit(List.of(file), ""))
+    assertThatThrownBy(() -> TestWrites.commit(write, List.of(file), ""))
         .hasMessageContaining("run the statement again");
     assertNothingLeft();
   }
@@ -579,10 +580,7 @@ class WriteTransactionTest {
     assertThat(storage.catalog().openSnapshot().files(plain, List.of(whole)).get(0)).isEmpty();
     Files.createDirectories(directory.resolve("out"));
     Files.writeString(directory.resolve("out/old"), "old");
-    storage
-        .writeTransactions()
-        .begin(plain, "q", true, new CancellationToken(), 1_000)
-        .commit(List.of(), "");
+    TestWrites.commit(beginOne(storage, plain, "q", true), List.of(), "");
     assertThat(directory.resolve("out/old")).doesNotExist();
   }
 
@@ -602,12 +600,12 @@ class WriteTransactionTest {
     Files.writeString(directory.resolve("out/old"), "old");
     assertThat(filesAt(out, format)).containsExactly("old");
     try (CoordinatorStorage failing = coordinator("one", failAt(point, 1))) {
-      WriteTransaction write =
-          failing.writeTransactions().begin(plain, "q", true, new CancellationToken(), 1_000);
+      WriteTransaction write = beginOne(failing, plain, "q", true);
       Path staged = Path.of(java.net.URI.create(write.stagingLocation())).resolve("x");
       Files.writeString(staged, "x");
       List<WrittenFile> files = List.of(taken(staged.toString(), "q.x"));
-      assertThatThrownBy(() -> write.commit(files, "")).hasMessageContaining("injected");
+      assertThatThrownBy(() -> TestWrites.commit(write, files, ""))
+          .hasMessageContaining("injected");
     }
     assertThat(filesAt(out, format)).containsExactly(seen);
     assertThat(storage.files().sourceFiles().list(List.of(out)).files())
@@ -634,12 +632,12 @@ class WriteTransactionTest {
     Files.writeString(place.resolve("old"), "old");
     assertThat(filesAt(table.location(), table.storage())).containsExactly("old");
     try (CoordinatorStorage failing = coordinator("one", failAt(point, 1))) {
-      WriteTransaction write =
-          failing.writeTransactions().begin(table, "q", true, new CancellationToken(), 1_000);
+      WriteTransaction write = beginOne(failing, table, "q", true);
       Path staged = Path.of(java.net.URI.create(write.stagingLocation())).resolve("x");
       Files.writeString(staged, "x");
       List<WrittenFile> files = List.of(taken(staged.toString(), "q.x"));
-      assertThatThrownBy(() -> write.commit(files, "")).hasMessageContaining("injected");
+      assertThatThrownBy(() -> TestWrites.commit(write, files, ""))
+          .hasMessageContaining("injected");
     }
     assertThat(filesAt(table.location(), table.storage())).containsExactly(seen);
     storage.writeTransactions().recover();
@@ -676,10 +674,10 @@ class WriteTransactionTest {
       throws IOException {
     List<WriteTransactionService.Target> targets = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
-      targets.add(new WriteTransactionService.Target(table, names.get(i), overwrite[i]));
+      targets.add(TestWrites.target(table, names.get(i), overwrite[i]));
     }
     WriteTransaction write =
-        storage.writeTransactions().begin(targets, "", new CancellationToken(), 1_000);
+        storage.writeTransactions().begin(targets, Set.of(), "", new CancellationToken(), 1_000);
     List<WriteTransaction.TargetOutput> outputs = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
       Path staged = Path.of(java.net.URI.create(write.stagingLocation(i))).resolve("x");
@@ -687,7 +685,8 @@ class WriteTransactionTest {
       WrittenFile file =
           new WrittenFile(
               staged.toString(), "k=1", List.of("1"), names.get(i), OptionalInt.empty(), 1, 1);
-      outputs.add(new WriteTransaction.TargetOutput(new SinkReport(List.of(file), List.of()), ""));
+      outputs.add(
+          new WriteTransaction.TargetOutput(new SinkReport(List.of(file), List.of()), "", false));
     }
     write.commit(outputs);
   }
@@ -790,5 +789,11 @@ class WriteTransactionTest {
     assertThat(CommitRecord.decode(bytes)).isEqualTo(record);
     bytes[bytes.length - 1]++;
     assertThatThrownBy(() -> CommitRecord.decode(bytes)).isInstanceOf(IOException.class);
+  }
+
+  private static WriteTransaction beginOne(
+      CoordinatorStorage storage, TableSnapshot table, String queryId, boolean overwrite) {
+    return TestWrites.begin(
+        storage.writeTransactions(), table, queryId, overwrite, new CancellationToken(), 1_000);
   }
 }

@@ -105,10 +105,6 @@ public final class WriteTransaction implements StagedWrite {
    */
   public record TargetOutput(
       SinkReport report, String staticPartition, boolean overwritesWholeTable) {
-    public TargetOutput(SinkReport report, String staticPartition) {
-      this(report, staticPartition, false);
-    }
-
     ForcedPartitions forcedPartitions(boolean overwrite) {
       return (table, existing) ->
           overwrite && overwritesWholeTable
@@ -118,25 +114,14 @@ public final class WriteTransaction implements StagedWrite {
   }
 
   /**
-   * The numbers of rows, files and bytes that a commit has made visible in one target.
+   * The numbers of rows that a commit has made visible in one target.
    *
    * @param rows -1 if the number is unknown
    */
-  public record Result(long rows, long files, long bytes, Map<String, Long> rowsByPartition) {
+  public record Result(long rows, Map<String, Long> rowsByPartition) {
     public Result {
       rowsByPartition = Map.copyOf(rowsByPartition);
     }
-  }
-
-  /** Commits as {@link #commit(List)} does, for a single target and files without statistics. */
-  public Result commit(List<WrittenFile> files, String staticPartition) {
-    return commit(new SinkReport(files, List.of()), staticPartition);
-  }
-
-  /** Commits as {@link #commit(List)} does, for a single target. */
-  public Result commit(SinkReport report, String staticPartition) {
-    commit(List.of(new TargetOutput(report, staticPartition)));
-    return summarize(report.files());
   }
 
   /**
@@ -419,16 +404,14 @@ public final class WriteTransaction implements StagedWrite {
     }
   }
 
-  /** Adds up the rows, files and bytes that were written. */
+  /** Adds up the rows that were written. */
   static Result summarize(List<WrittenFile> files) {
-    long bytes = 0;
     Map<String, Long> byPartition = new HashMap<>();
     for (WrittenFile file : files) {
-      bytes += file.bytes();
       byPartition.merge(file.partitionName(), file.rows(), WriteTransaction::addRowCounts);
     }
     long rows = byPartition.values().stream().reduce(0L, WriteTransaction::addRowCounts);
-    return new Result(rows, files.size(), bytes, byPartition);
+    return new Result(rows, byPartition);
   }
 
   /** Adds two row counts. Returns -1 (unknown) if either count is negative. */

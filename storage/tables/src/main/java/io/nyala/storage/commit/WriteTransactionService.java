@@ -99,29 +99,6 @@ public final class WriteTransactionService {
     public Target {
       loadedFiles = List.copyOf(loadedFiles);
     }
-
-    public Target(
-        TableSnapshot table, String queryId, boolean overwrite, List<String> loadedFiles) {
-      this(table, queryId, overwrite, loadedFiles, table.location());
-    }
-
-    public Target(TableSnapshot table, String queryId, boolean overwrite) {
-      this(table, queryId, overwrite, List.of());
-    }
-  }
-
-  /**
-   * Begins a write as {@link #begin(List, String, CancellationToken, long)} does, for one target
-   * whose files are written as the service user.
-   */
-  public WriteTransaction begin(
-      TableSnapshot table,
-      String queryId,
-      boolean overwrite,
-      CancellationToken cancellation,
-      long lockTimeoutMillis) {
-    return begin(
-        List.of(new Target(table, queryId, overwrite)), "", cancellation, lockTimeoutMillis);
   }
 
   /**
@@ -129,24 +106,11 @@ public final class WriteTransactionService {
    * directories.
    *
    * @param targets at least one; a table may occur several times
+   * @param additionalTablesToLock tables that are locked as for an overwrite, although they are not
+   *     written
    * @param hdfsUser the user who writes and owns the files; empty for the service user
    * @param lockTimeoutMillis longest wait for other writers
    * @throws NyalaException ACCESS_DENIED if HDFS does not let the user create a staging directory
-   */
-  public WriteTransaction begin(
-      List<Target> targets,
-      String hdfsUser,
-      CancellationToken cancellation,
-      long lockTimeoutMillis) {
-    return begin(targets, Set.of(), hdfsUser, cancellation, lockTimeoutMillis);
-  }
-
-  /**
-   * Like {@link #begin(List, String, CancellationToken, long)}, but also locks additional tables
-   * against writers.
-   *
-   * @param additionalTablesToLock tables that are locked as for an overwrite, although they are not
-   *     written
    */
   public WriteTransaction begin(
       List<Target> targets,

@@ -15,7 +15,7 @@ import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.CoordinatorStorage;
-import io.nyala.storage.commit.WriteTransactionService;
+import io.nyala.storage.commit.TestWrites;
 import io.nyala.storage.hdfs.testing.GuardedFiles;
 import io.nyala.storage.metastore.InMemoryMetastore;
 import io.nyala.storage.metastore.edit.CatalogEditor;
@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.hadoop.conf.Configuration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -361,7 +362,8 @@ class DirectoryMovesTest {
             storage
                 .writeTransactions()
                 .begin(
-                    List.of(new WriteTransactionService.Target(table, "w", false)),
+                    List.of(TestWrites.target(table, "w", false)),
+                    Set.of(),
                     "ann",
                     new CancellationToken(),
                     1_000));
