@@ -12,10 +12,13 @@ import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.Locations;
 import java.io.FileNotFoundException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import org.apache.hadoop.fs.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +36,24 @@ import org.slf4j.LoggerFactory;
 record DeltaDirectory(TableName table, String root, HdfsAccess hdfs, Locations locations) {
   private static final Logger LOG = LoggerFactory.getLogger(DeltaDirectory.class);
 
+  private static final Pattern UNESCAPED =
+      Pattern.compile("[ \"#<>?\\[\\]^`{|}]|%(?!\\p{XDigit}{2})");
+
+  /**
+   * Parses a path of the log. The library delta-rs leaves the names of partition columns unescaped.
+   */
+  static URI toUri(String recordedPath) {
+    return URI.create(
+        UNESCAPED
+            .matcher(recordedPath)
+            .replaceAll(
+                match ->
+                    "%"
+                        + HexFormat.of()
+                            .withUpperCase()
+                            .formatHex(match.group().getBytes(StandardCharsets.US_ASCII))));
+  }
+
   String logDirectory() {
     return root + "_delta_log/";
   }
@@ -46,7 +67,7 @@ record DeltaDirectory(TableName table, String root, HdfsAccess hdfs, Locations l
    * URI.
    */
   String resolve(String recordedPath) {
-    URI uri = URI.create(recordedPath);
+    URI uri = toUri(recordedPath);
     return requireInside(
         uri.isAbsolute() || recordedPath.startsWith("/")
             ? new Path(new Path(root), new Path(uri)).toString()

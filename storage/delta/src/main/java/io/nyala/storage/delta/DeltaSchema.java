@@ -3,7 +3,8 @@ package io.nyala.storage.delta;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.delta.kernel.internal.actions.Metadata;
+import io.delta.kernel.internal.SnapshotImpl;
+import io.delta.kernel.internal.actions.Protocol;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
@@ -64,17 +65,12 @@ record DeltaSchema(
   record Field(String name, String physicalName, int id, List<Field> children) {}
 
   /** Reads the schema of a version, or throws IOException or IllegalArgumentException. */
-  static DeltaSchema of(Metadata metadata, List<String> partitionNames, DeltaDirectory directory)
-      throws IOException {
-    String mode =
-        metadata
-            .getConfiguration()
-            .getOrDefault("delta.columnMapping.mode", "none")
-            .toLowerCase(Locale.ROOT);
+  static DeltaSchema of(SnapshotImpl snapshot, DeltaDirectory directory) throws IOException {
+    String mode = mappingMode(snapshot);
     if (!Set.of("none", "name", "id").contains(mode)) {
       throw directory.unsupportedFeatures(List.of("delta.columnMapping.mode=" + mode));
     }
-    JsonNode schema = JSON.readTree(metadata.getSchemaString());
+    JsonNode schema = JSON.readTree(snapshot.getMetadata().getSchemaString());
     List<Field> fields = childrenOf(schema, !mode.equals("none"));
     if (fields.isEmpty()) {
       throw directory.unsupported("it has no columns yet. Write to it in Spark first");
@@ -89,11 +85,26 @@ record DeltaSchema(
     }
     List<String> names = fields.stream().map(Field::name).toList();
     List<Integer> partitionColumns =
-        partitionNames.stream().map(name -> names.indexOf(name.toLowerCase(Locale.ROOT))).toList();
+        snapshot.getPartitionColumnNames().stream()
+            .map(name -> names.indexOf(name.toLowerCase(Locale.ROOT)))
+            .toList();
     if (partitionColumns.contains(-1)) {
       throw new IllegalArgumentException("A partition column is not in the schema");
     }
     return new DeltaSchema(List.copyOf(columns), fields, partitionColumns, mode.equals("id"));
+  }
+
+  /** Returns the mode of column mapping. The property counts only if the protocol permits it. */
+  static String mappingMode(SnapshotImpl snapshot) {
+    Protocol protocol = snapshot.getProtocol();
+    return protocol.getMinReaderVersion() == 2
+            || protocol.getReaderFeatures().contains("columnMapping")
+        ? snapshot
+            .getMetadata()
+            .getConfiguration()
+            .getOrDefault("delta.columnMapping.mode", "none")
+            .toLowerCase(Locale.ROOT)
+        : "none";
   }
 
   private static String nameOf(JsonNode field) {

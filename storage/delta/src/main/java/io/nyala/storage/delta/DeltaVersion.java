@@ -4,17 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.delta.kernel.data.Row;
-import io.delta.kernel.engine.Engine;
 import io.delta.kernel.internal.InternalScanFileUtils;
 import io.delta.kernel.internal.SnapshotImpl;
 import io.delta.kernel.internal.actions.Metadata;
-import io.delta.kernel.internal.lang.Lazy;
-import io.delta.kernel.internal.metrics.ScanMetrics;
-import io.delta.kernel.internal.replay.LogReplay;
 import io.delta.kernel.internal.snapshot.LogSegment;
 import io.delta.kernel.utils.FileStatus;
-import io.nyala.spi.error.ErrorCode;
-import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.cache.HeapSizes;
 import io.nyala.storage.filesystem.FileIdentity;
 import java.io.IOException;
@@ -23,7 +17,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -55,8 +48,6 @@ final class DeltaVersion {
   /** With this property, the newest commits can be known only to another server. */
   private static final String COMMIT_COORDINATOR_PROPERTY =
       "delta.coordinatedCommits.commitCoordinator-preview";
-
-  private static final int RECENT_ACTION_BYTES = 600;
 
   private final DeltaDirectory directory;
   private final LogSegment segment;
@@ -95,13 +86,9 @@ final class DeltaVersion {
     }
     this.directory = directory;
     this.segment = snapshot.getLogSegment();
-    this.schema = DeltaSchema.of(metadata, snapshot.getPartitionColumnNames(), directory);
+    this.schema = DeltaSchema.of(snapshot, directory);
     this.tableId = metadata.getId();
-    this.mapsColumns =
-        !metadata
-            .getConfiguration()
-            .getOrDefault("delta.columnMapping.mode", "none")
-            .equalsIgnoreCase("none");
+    this.mapsColumns = !DeltaSchema.mappingMode(snapshot).equals("none");
     this.serialNumber = serialNumber;
     this.definitionBytes =
         4L * metadata.getSchemaString().length()
@@ -240,7 +227,7 @@ final class DeltaVersion {
       Map<List<String>, List<String>> partitions = new HashMap<>();
       requireNonNull(pending.earlier().files())
           .forEach(file -> partitions.putIfAbsent(file.partition(), file.partition()));
-      return pending.apply(directory, row -> toFile(row, partitions), maxBytes);
+      return pending.apply(new FileReplay(directory, row -> toFile(row, partitions)), maxBytes);
     }
     FileIndex.Builder builder = new FileIndex.Builder(maxBytes, true);
     replay(
@@ -256,41 +243,9 @@ final class DeltaVersion {
    * returns false.
    */
   void replay(Predicate<List<LoggedFile>> consumer) throws IOException {
-    Engine engine = new LogFiles(directory).newEngine();
-    LogReplay log =
-        new LogReplay(
-            engine,
-            segment.getLogPath().getParent(),
-            new Lazy<>(() -> segment),
-            new Lazy<>(Optional::empty));
     Map<List<String>, List<String>> partitions = new HashMap<>();
-    ScanMetrics metrics = new ScanMetrics();
-    try (var batches =
-        log.getAddFilesAsColumnarBatches(
-            engine, true, Optional.empty(), metrics, Optional.empty())) {
-      boolean needsMore = true;
-      while (needsMore && batches.hasNext()) {
-        CancellationToken.checkThreadInterrupt();
-        List<LoggedFile> files = new ArrayList<>();
-        try (var rows = batches.next().getRows()) {
-          rows.forEachRemaining(row -> files.add(toFile(row, partitions)));
-        }
-        requireFewRecentActions(metrics);
-        needsMore = consumer.test(files);
-      }
-    }
-  }
-
-  /** The kernel remembers each file that the commits after the last checkpoint add or remove. */
-  private void requireFewRecentActions(ScanMetrics metrics) {
-    long actions =
-        metrics.addFilesFromDeltaFilesCounter.value()
-            + metrics.removeFilesFromDeltaFilesCounter.value();
-    if (actions * RECENT_ACTION_BYTES > Runtime.getRuntime().maxMemory() / 3) {
-      throw directory.error(
-          ErrorCode.MEMORY_LIMIT,
-          "the commits since its last checkpoint name too many files for the coordinator's heap. Let Spark write a checkpoint");
-    }
+    new FileReplay(directory, row -> toFile(row, partitions))
+        .read(segment.allFilesWithCompactionsReversed(), consumer);
   }
 
   private LoggedFile toFile(Row row, Map<List<String>, List<String>> partitions) {

@@ -67,7 +67,7 @@ record LoggedNames(long version, Map<String, String> present, Set<Map<String, St
                       (SnapshotImpl)
                           Table.forPath(engine, directory.root())
                               .getSnapshotAsOfVersion(engine, number);
-                  return namesIn(DeltaSchema.of(snapshot.getMetadata(), List.of(), directory));
+                  return namesIn(DeltaSchema.of(snapshot, directory));
                 });
         found.add(names);
         return names;
