@@ -68,6 +68,21 @@ class CompressedFilesTest extends FormatFixture {
   }
 
   @Test
+  void unfinishedLzoFilesGiveNoRows() throws IOException {
+    run("create table t" + LZO_TABLE);
+    Path files = Files.createDirectories(server.location("t"));
+    byte[] file = resource("best.lzo");
+    Files.write(files.resolve("a.lzo"), file);
+    Files.write(files.resolve("b.lzo.tmp"), file);
+    Files.write(files.resolve("c.1"), Arrays.copyOf(file, 3));
+    Files.write(files.resolve("d.2"), Arrays.copyOf(file, 500));
+    Files.writeString(files.resolve("plain"), "0,a\n".repeat(1000));
+    assertThat(run("select count(*), count(i) from t")).isEqualTo("[[1700, 1700]]");
+    run("alter table t concatenate");
+    assertThat(run("select count(*), count(i) from t")).isEqualTo("[[1700, 1700]]");
+  }
+
+  @Test
   void lzoTablesAlwaysGetLzoFiles() throws IOException {
     run(
         "create table t" + LZO_TABLE,

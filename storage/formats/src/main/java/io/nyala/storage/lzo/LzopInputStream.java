@@ -68,6 +68,12 @@ public final class LzopInputStream extends InputStream {
     this.firstBlockOffset = fileOffset;
   }
 
+  /** Returns whether a stream begins with lzop's signature, or ends within that signature. */
+  public static boolean hasSignature(InputStream file) throws IOException {
+    byte[] start = file.readNBytes(MAGIC.length);
+    return Arrays.equals(start, Arrays.copyOf(MAGIC, start.length));
+  }
+
   /**
    * Makes the stream begin with the first block that starts at or after {@code start}. The stream
    * continues beyond {@code end}, because the last line of a split may do so.

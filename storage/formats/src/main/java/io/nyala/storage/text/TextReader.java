@@ -17,6 +17,7 @@ import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.FileReader;
+import io.nyala.storage.format.FormatClasses;
 import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.jsonserde.JsonColumnMapping;
 import io.nyala.storage.lzo.LzoIndexFiles;
@@ -154,6 +155,9 @@ public final class TextReader implements FileReader {
     boolean compressed = TextFiles.isCompressed(path.getName());
     if (compressed) {
       stream = TextCompression.openDecompressingStream(hadoop, path, file);
+    } else if (FormatClasses.isLzoText(split.storage()) && hasLzopSignature(file)) {
+      // A log collector is still writing the file. Hive skips it because of its name.
+      stream = InputStream.nullInputStream();
     } else if (start > 0) {
       // The first line is skipped below, because it belongs to the previous split. Start one byte
       // early, so that a line that begins exactly at the split's start is not skipped.
@@ -185,6 +189,12 @@ public final class TextReader implements FileReader {
       lines.setEndOffset(split.start() + split.length());
     }
     return lines;
+  }
+
+  private static boolean hasLzopSignature(FSDataInputStream file) throws IOException {
+    boolean hasSignature = LzopInputStream.hasSignature(file);
+    file.seek(0);
+    return hasSignature;
   }
 
   private static void skipLines(LineScanner lines, int count) throws IOException {

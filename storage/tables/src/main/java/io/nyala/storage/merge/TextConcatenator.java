@@ -2,6 +2,7 @@ package io.nyala.storage.merge;
 
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.security.Sha256;
+import io.nyala.storage.format.FormatClasses;
 import io.nyala.storage.lzo.LzoIndexFiles;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.text.LineScanner;
@@ -42,6 +43,7 @@ final class TextConcatenator implements FileConcatenator {
   /** The bytes written after each output line: the record delimiter, or LF if there is none. */
   private final byte[] lineTerminator;
 
+  private final boolean isLzoTable;
   private final int headerLineCount;
   private final int footerLineCount;
 
@@ -54,6 +56,7 @@ final class TextConcatenator implements FileConcatenator {
   TextConcatenator(
       MergeContext context, StorageFormat storage, Map<String, String> tableParameters) {
     this.context = context;
+    this.isLzoTable = FormatClasses.isLzoText(storage);
     this.delimiter = TextFiles.recordDelimiter(storage.withTableParameters(tableParameters));
     this.lineTerminator = delimiter.length == 0 ? new byte[] {'\n'} : delimiter;
     this.headerLineCount = TextFiles.headerLineCount(tableParameters);
@@ -73,8 +76,9 @@ final class TextConcatenator implements FileConcatenator {
   @Override
   public Optional<List<Object>> compatibilityKey(DataFile file) throws IOException {
     // An LZO file can be split only with the help of a separate index file, and the merged file
-    // would have none.
-    if (outputExtension(file).equalsIgnoreCase(".lzo")
+    // would have none. In an LZO table, a file with any name can be an unfinished LZO file.
+    if (isLzoTable
+        || outputExtension(file).equalsIgnoreCase(".lzo")
         || LzoIndexFiles.isIndex(file.name())
         || Math.max(headerLineCount, footerLineCount) > MAX_HEADER_OR_FOOTER_LINES) {
       return Optional.empty();
