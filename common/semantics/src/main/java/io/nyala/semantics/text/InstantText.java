@@ -44,6 +44,12 @@ public final class InstantText {
 
   private final ByteRange zoneText = new ByteRange();
   private final ZonesByName zones = new ZonesByName(InstantText::parseZone);
+  private final ZonesByName isoOffsets =
+      new ZonesByName(
+          name ->
+              parseZone(
+                  name.replaceFirst("^([+-]\\d\\d)$", "$100")
+                      .replaceFirst("^([+-]\\d\\d)(\\d\\d)$", "$1:$2")));
 
   /** Appends an instant as local time in a zone, followed by the name of the zone. */
   public static void append(
@@ -96,13 +102,23 @@ public final class InstantText {
 
   /**
    * Parses an instant for CAST. Drops any fractional digits beyond nanoseconds, and then works like
-   * {@link #read}.
+   * {@link #read}. Unlike Hive, also accepts the form of ISO 8601 with a T. In that form, the
+   * seconds are optional, and an offset can be +HH or +HHmm.
    */
   public void castToInstant(
       ByteRange text, ZoneId defaultZone, TimestampHolder result, NullFlag nullFlag) {
     cursor.open(text);
     cursor.rewindAndTrimToNanos();
-    nullFlag.isNull = !read(cursor, ' ', defaultZone, result);
+    nullFlag.isNull =
+        !read(cursor, ' ', defaultZone, result) && !readIso(text, defaultZone, result);
+  }
+
+  private boolean readIso(ByteRange text, ZoneId defaultZone, TimestampHolder result) {
+    cursor.open(text);
+    return readDate(cursor, result)
+        && cursor.accept('T')
+        && readTimeOfDay(cursor, true, result)
+        && readZoneAndConvertToInstant(cursor, isoOffsets, defaultZone, result);
   }
 
   /**
@@ -124,7 +140,7 @@ public final class InstantText {
     result.set(0, 0);
     return readDate(text, result)
         && readTime(text, separator, result)
-        && readZoneAndConvertToInstant(text, defaultZone, result);
+        && readZoneAndConvertToInstant(text, zones, defaultZone, result);
   }
 
   private static boolean readDate(TextCursor cursor, TimestampHolder result) {
@@ -153,12 +169,18 @@ public final class InstantText {
    */
   private static boolean readTime(TextCursor cursor, char separator, TimestampHolder result) {
     boolean hasSeparator = cursor.accept(separator);
-    if (cursor.peek() < '0' || cursor.peek() > '9') {
-      return true;
-    }
-    long hour = hasSeparator ? cursor.readNumber(2, 2) : -1;
+    return !TextCursor.isDigit(cursor.peek())
+        || (hasSeparator && readTimeOfDay(cursor, false, result));
+  }
+
+  private static boolean readTimeOfDay(
+      TextCursor cursor, boolean mayLackSeconds, TimestampHolder result) {
+    long hour = cursor.readNumber(2, 2);
     long minute = cursor.accept(':') ? cursor.readNumber(2, 2) : -1;
-    long second = cursor.accept(':') ? cursor.readNumber(2, 2) : -1;
+    long second =
+        cursor.accept(':')
+            ? cursor.readNumber(2, 2)
+            : mayLackSeconds && cursor.peek() != '.' ? 0 : -1;
     if (hour < 0 || minute < 0 || minute > 59 || second < 0 || second > 59) {
       return false;
     }
@@ -175,7 +197,7 @@ public final class InstantText {
   }
 
   private boolean readZoneAndConvertToInstant(
-      TextCursor cursor, @Nullable ZoneId defaultZone, TimestampHolder result) {
+      TextCursor cursor, ZonesByName names, @Nullable ZoneId defaultZone, TimestampHolder result) {
     TimeZoneConverter zoneConverter = defaultZoneConverter;
     if (cursor.isAtEnd()) {
       if (defaultZone == null) {
@@ -186,7 +208,7 @@ public final class InstantText {
       int first = cursor.peek();
       cursor.getRemainingText(zoneText);
       boolean canBeZone = first == '+' || first == '-' || first >= 'A' && first <= 'Z';
-      TimeZoneConverter found = canBeZone ? zones.find(zoneText) : null;
+      TimeZoneConverter found = canBeZone ? names.find(zoneText) : null;
       if (found == null) {
         return false;
       }

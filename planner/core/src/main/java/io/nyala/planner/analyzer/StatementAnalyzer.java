@@ -20,6 +20,7 @@ import io.nyala.planner.context.TextSettings;
 import io.nyala.planner.grammar.hive.ParseSettings;
 import io.nyala.planner.logical.Projection;
 import io.nyala.planner.logical.RelClusters;
+import io.nyala.planner.parser.DefinitionStatement;
 import io.nyala.planner.parser.DefinitionStatement.CreateTableAsSelect;
 import io.nyala.planner.parser.DefinitionStatement.CreateView;
 import io.nyala.planner.parser.DefinitionStatement.TableConstraint;
@@ -371,7 +372,11 @@ public final class StatementAnalyzer {
     List<OutputColumn> output = new ArrayList<>();
     List<RexNode> row = new ArrayList<>();
     for (int i = 0; i < query.fields().size(); i++) {
-      DataType type = storedType(query.fields().get(i).type());
+      DataType type =
+          inFormat(
+              storedType(query.fields().get(i).type()),
+              formatOf(insert.storage(), ""),
+              analysisContext);
       columns.add(new Column("_col" + i, type, ""));
       output.add(new OutputColumn("_col" + i, type));
       row.add(calls.convert(RexInputRef.of(i, query.rel().getRowType()), type));
@@ -426,12 +431,20 @@ public final class StatementAnalyzer {
     }
     int storedColumnCount = order.size();
     order.addAll(partitionPositions);
+    String format =
+        analysisContext.isViewDefinition()
+            ? ""
+            : formatOf(create.table(), analysisContext.plannerContext());
     List<Column> columns = new ArrayList<>();
     List<RexNode> row = new ArrayList<>();
     CallBuilder calls = new CallBuilder(analysisContext);
     for (int position : order) {
       Field field = query.fields().get(position);
-      DataType type = storedType(field.type());
+      DataType type =
+          inFormat(
+              storedType(field.type()),
+              columns.size() < storedColumnCount ? format : "",
+              analysisContext);
       columns.add(new Column(names.get(position), type, ""));
       row.add(calls.convert(RexInputRef.of(position, query.rel().getRowType()), type));
     }
@@ -475,6 +488,43 @@ public final class StatementAnalyzer {
    */
   private static DataType storedType(DataType type) {
     return type.kind() == TypeKind.VOID ? DataType.STRING : NestedTypes.withLowerCaseNames(type);
+  }
+
+  private static String formatOf(DefinitionStatement.CreateTable table, PlannerContext context) {
+    String managed =
+        table.external() ? "none" : context.setting("hive.default.fileformat.managed", "none");
+    return table.iceberg().isPresent()
+        ? ""
+        : formatOf(
+            table.storage(),
+            managed.equals("none") ? context.setting("hive.default.fileformat", "") : managed);
+  }
+
+  private static String formatOf(DefinitionStatement.StorageClause storage, String defaultFormat) {
+    return storage.serde().or(storage::inputFormat).or(storage::fileFormat).orElse(defaultFormat);
+  }
+
+  /**
+   * Replaces instants by TIMESTAMP if a format cannot store them, and warns of that.
+   *
+   * @param format the keyword of a format, or the name of one of its classes
+   */
+  private static DataType inFormat(DataType type, String format, AnalysisContext context) {
+    if (!type.contains(TypeKind.TIMESTAMPLOCALTZ)
+        || !format.matches("(?i).*(parquet|avro|json).*")) {
+      return type;
+    }
+    context
+        .accessTracker()
+        .callNotes()
+        .warnings()
+        .add(
+            "The format cannot store TIMESTAMP WITH LOCAL TIME ZONE. Such values are written as TIMESTAMP in the time zone "
+                + context.zone());
+    return type.isNested()
+        ? NestedTypes.withChildren(
+            type, type.children().stream().map(child -> inFormat(child, format, context)).toList())
+        : DataType.TIMESTAMP;
   }
 
   /** See {@link io.nyala.planner.Planner#analyzeView}. */

@@ -218,8 +218,8 @@ public final class AddedCalls {
     if (!call.isInterval(1)) {
       return call.as(adds ? "days_add" : "days_sub");
     }
-    return DialectDifferences.inImpala(
-        call.with(adds ? "+" : "-", ImpalaDates.time(call, 0), call.at(1)));
+    Invocation moved = call.with(adds ? "+" : "-", ImpalaDates.time(call, 0), call.at(1));
+    return InstantArithmetic.build(moved).orElseGet(() -> DialectDifferences.inImpala(moved));
   }
 
   private static void addNumbers() {

@@ -35,13 +35,23 @@ public final class TimesAsNumbers {
                   ? call.call(call.name(), toTimestamp(call), call.at(1))
                   : null;
           case "sum", "avg" ->
-              call.count() == 1 && call.kind(0) == TypeKind.TIMESTAMP
-                  ? call.call(call.name(), call.cast(call.as("utc_to_unix_seconds"), DOUBLE))
+              call.count() == 1 && isTimestamp(call, 0)
+                  ? call.call(
+                      call.name(), call.cast(call.call("utc_to_unix_seconds", inUtc(call)), DOUBLE))
                   : null;
           case "=", "<>", "<", "<=", ">", ">=", "<=>" -> call.count() == 2 ? compare(call) : null;
           case Invocation.CAST -> cast(call);
           default -> null;
         });
+  }
+
+  private static boolean isTimestamp(Invocation call, int position) {
+    return call.kind(position) == TypeKind.TIMESTAMP
+        || call.kind(position) == TypeKind.TIMESTAMPLOCALTZ;
+  }
+
+  private static RexNode inUtc(Invocation call) {
+    return call.kind(0) == TypeKind.TIMESTAMP ? call.at(0) : InstantArithmetic.inUtc(call, 0);
   }
 
   private static boolean isLenient(Invocation call) {
@@ -68,7 +78,7 @@ public final class TimesAsNumbers {
           ? cast.call("impala_timestamp", cast.cast(0, BIGINT))
           : toTimestamp(cast);
     }
-    boolean isTime = cast.kind(0) == TypeKind.TIMESTAMP || cast.kind(0) == TypeKind.DATE;
+    boolean isTime = isTimestamp(cast, 0) || cast.kind(0) == TypeKind.DATE;
     if (!isTime || !cast.is(1, ImpalaCasts::isNumberOrBoolean) || !allowsCasts(cast)) {
       return null;
     }
@@ -78,12 +88,12 @@ public final class TimesAsNumbers {
     }
     boolean isHive4 = isLenient(cast);
     if (type.kind() == TypeKind.DECIMAL || (cast.isFloating(1) && !isHive4)) {
-      return cast.cast(cast.call("utc_to_unix_seconds", cast.at(0)), type);
+      return cast.cast(cast.call("utc_to_unix_seconds", inUtc(cast)), type);
     }
     RexNode seconds =
         isHive4
             ? cast.call("unix_timestamp", cast.at(0))
-            : cast.call("date_part", "epoch", cast.at(0));
+            : cast.call("date_part", "epoch", inUtc(cast));
     return type.isInteger()
         ? ImpalaCasts.narrowOrNull(cast, seconds, type)
         : cast.cast(seconds, type);
@@ -96,7 +106,7 @@ public final class TimesAsNumbers {
       return null;
     }
     RexNode[] sides = {call.at(0), call.at(1)};
-    if (call.kind(time) == TypeKind.TIMESTAMP && isLenient(call)) {
+    if (isTimestamp(call, time) && isLenient(call)) {
       sides[time] = call.cast(call.call("unix_timestamp", sides[time]), DOUBLE);
     } else if (call.kind(time) == TypeKind.DATE && isLenient(call)) {
       sides[0] = call.cast(0, STRING);

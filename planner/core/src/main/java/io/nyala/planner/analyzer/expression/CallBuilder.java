@@ -177,7 +177,10 @@ public final class CallBuilder {
   RexNode cast(RexNode value, DataType type, Location location) {
     DataType from = typeOf(value);
     if (!TypeCoercion.isCastable(from, type)) {
-      boolean isTime = from.kind() == TypeKind.TIMESTAMP || type.kind() == TypeKind.TIMESTAMP;
+      boolean isTime =
+          from.kind() == TypeKind.TIMESTAMP
+              || from.kind() == TypeKind.TIMESTAMPLOCALTZ
+              || type.kind() == TypeKind.TIMESTAMP;
       throw SemanticErrors.at(
           ErrorCode.ARGUMENT_TYPE,
           location,

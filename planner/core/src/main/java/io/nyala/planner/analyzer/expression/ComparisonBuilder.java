@@ -6,6 +6,7 @@ import io.nyala.planner.logical.HiveRexBuilder;
 import io.nyala.planner.logical.NyalaFunction;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.translate.LiteralTranslator;
+import io.nyala.semantics.text.InstantText;
 import io.nyala.semantics.type.DecimalTypes;
 import io.nyala.semantics.type.TypeCoercion;
 import io.nyala.spi.error.ErrorCode;
@@ -14,11 +15,13 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import java.math.BigDecimal;
 import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexFieldAccess;
 import org.apache.calcite.rex.RexInputRef;
@@ -34,6 +37,9 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  * converted to {@link TypeCoercion#comparisonType}.
  */
 final class ComparisonBuilder {
+  private static final Pattern LOCAL_TIME =
+      Pattern.compile("\\d{4}-\\d\\d?-\\d\\d?( \\d\\d?:\\d\\d?:\\d\\d?(\\.\\d+)?)?");
+
   private final CallBuilder callBuilder;
   private final HiveRexBuilder rexBuilder;
   private final Optional<SparkConversions> spark;
@@ -63,9 +69,7 @@ final class ComparisonBuilder {
       // Both sides are NULL literals. The executor still needs a type that it can compare.
       type = DataType.BOOLEAN;
     }
-    RexNode compared =
-        rexBuilder.makeCall(
-            operator, callBuilder.convert(left, type), callBuilder.convert(right, type));
+    RexNode compared = rexBuilder.makeCall(operator, convert(left, type), convert(right, type));
     if (operator.getKind() != SqlKind.IS_NOT_DISTINCT_FROM) {
       return compared;
     }
@@ -77,6 +81,18 @@ final class ComparisonBuilder {
       conditions.add(callBuilder.andOr(false, List.of(buildIsNull(right), buildIsNotNull(left))));
     }
     return callBuilder.andOr(true, conditions);
+  }
+
+  /** Converts an operand. As for a TIMESTAMP, a text for an instant may lack leading zeros. */
+  private RexNode convert(RexNode value, DataType type) {
+    boolean lacksZeros =
+        type.equals(DataType.TIMESTAMPLOCALTZ)
+            && CallBuilder.describeArgument(value) instanceof Literal literal
+            && literal.value() instanceof String text
+            && LOCAL_TIME.matcher(text).matches()
+            && InstantText.parse(text, ZoneOffset.UTC).isEmpty();
+    return callBuilder.convert(
+        lacksZeros ? callBuilder.convert(value, DataType.TIMESTAMP) : value, type);
   }
 
   /**
@@ -169,18 +185,14 @@ final class ComparisonBuilder {
     RexNode lowerBound = convertBetweenBound(value, low);
     RexNode upperBound = convertBetweenBound(value, high);
     DataType type = commonType(List.of(value, lowerBound, upperBound), location);
-    RexNode converted = callBuilder.convert(value, type);
+    RexNode converted = convert(value, type);
     return callBuilder.andOr(
         true,
         List.of(
             rexBuilder.makeCall(
-                SqlStdOperatorTable.GREATER_THAN_OR_EQUAL,
-                converted,
-                callBuilder.convert(lowerBound, type)),
+                SqlStdOperatorTable.GREATER_THAN_OR_EQUAL, converted, convert(lowerBound, type)),
             rexBuilder.makeCall(
-                SqlStdOperatorTable.LESS_THAN_OR_EQUAL,
-                converted,
-                callBuilder.convert(upperBound, type))));
+                SqlStdOperatorTable.LESS_THAN_OR_EQUAL, converted, convert(upperBound, type))));
   }
 
   /**
@@ -230,11 +242,11 @@ final class ComparisonBuilder {
   private List<RexNode> buildInCallAndEqualities(
       RexNode value, List<RexNode> elements, DataType common) {
     DataType type = common.kind() == TypeKind.VOID ? DataType.BOOLEAN : common;
-    RexNode left = callBuilder.convert(value, type);
+    RexNode left = convert(value, type);
     List<RexNode> constants = new ArrayList<>(List.of(left));
     List<RexNode> alternatives = new ArrayList<>();
     for (RexNode element : elements) {
-      RexNode converted = callBuilder.convert(element, type);
+      RexNode converted = convert(element, type);
       if (converted instanceof RexLiteral) {
         constants.add(converted);
       } else {

@@ -3,6 +3,7 @@ package io.nyala.planner.analyzer.expression;
 import io.nyala.planner.analyzer.dialect.AddedCalls;
 import io.nyala.planner.analyzer.dialect.DialectDifferences;
 import io.nyala.planner.analyzer.dialect.ExpressionFactory;
+import io.nyala.planner.analyzer.dialect.InstantArithmetic;
 import io.nyala.planner.analyzer.dialect.Invocation;
 import io.nyala.planner.analyzer.dialect.TimesAsNumbers;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
@@ -140,7 +141,9 @@ final class DialectCalls {
         return inImpala;
       }
     }
-    return AddedCalls.build(call).or(() -> TimesAsNumbers.build(call));
+    return InstantArithmetic.build(call)
+        .or(() -> AddedCalls.build(call))
+        .or(() -> TimesAsNumbers.build(call));
   }
 
   /** Warns only about the statement's own text, as the user may not see a view's or a policy's. */
