@@ -23,10 +23,15 @@ public final class ConstantExpressions {
   /** Returns the value; empty if the expression fails, reads rows, or differs from run to run. */
   public static Optional<Literal> evaluate(AnalysisContext context, SqlExpression expression) {
     Scope scope = new Scope(LogicalValues.createOneRow(context.cluster()), List.of(), null);
-    RexNode node = new ExpressionAnalyzer(context, scope).analyze(expression);
+    return evaluate(
+        context,
+        new ExpressionAnalyzer(context, scope).analyze(expression),
+        ConstantFolder.forAllQueries());
+  }
+
+  static Optional<Literal> evaluate(AnalysisContext context, RexNode node, ConstantFolder folder) {
     return hasOnlyBuiltInCalls(node)
-            && ConstantFolder.foldForAllQueries(
-                    new RexTranslator(context.rexBuilder()).translate(node))
+            && folder.apply(new RexTranslator(context.rexBuilder()).translate(node))
                 instanceof Literal literal
         ? Optional.of(literal)
         : Optional.empty();

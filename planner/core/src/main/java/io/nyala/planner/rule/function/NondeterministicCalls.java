@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
@@ -78,13 +79,12 @@ final class NondeterministicCalls {
   }
 
   /**
-   * Returns whether a built-in function is translated to an expression with several copies of an
-   * operand. For example, {@code nullif(a, b)} becomes {@code CASE WHEN a = b THEN NULL ELSE a
-   * END}.
+   * Returns the positions of the operands that the translation of a built-in function copies. For
+   * example, {@code nullif(a, b)} becomes {@code CASE WHEN a = b THEN NULL ELSE a END}.
    */
-  private boolean isOperandCopied(RexCall call, int position) {
+  private Set<Integer> copiedOperands(RexCall call) {
     if (!(call.getOperator() instanceof NyalaFunction)) {
-      return false;
+      return Set.of();
     }
     List<RexNode> placeholders = new ArrayList<>();
     for (RexNode operand : call.getOperands()) {
@@ -95,24 +95,25 @@ final class NondeterministicCalls {
     }
     Expression translated =
         new RexTranslator(builder).translate(call.clone(call.getType(), placeholders));
-    return countReferences(translated, position) > 1;
-  }
-
-  private static int countReferences(Expression expression, int column) {
-    return (int) expression.columnIndexes().filter(index -> index == column).count();
+    Set<Integer> seen = new HashSet<>();
+    return translated.columnIndexes().filter(index -> !seen.add(index)).collect(Collectors.toSet());
   }
 
   private final class Finder extends RexShuttle {
     @Override
     public RexNode visitCall(RexCall call) {
       boolean isLogical = call.isA(SqlKind.AND) || call.isA(SqlKind.OR);
+      Set<Integer> copied = null; // translating the call for each operand would cost quadratic time
       for (int i = 0; i < call.getOperands().size(); i++) {
         RexNode operand = call.getOperands().get(i);
         int first = occurrences.size();
         operand.accept(this);
+        if (occurrences.size() == first) {
+          continue;
+        }
+        copied = copied == null ? copiedOperands(call) : copied;
         // Calcite merges equal operands of AND and OR, even if they contain independent calls.
-        if (occurrences.size() > first
-            && (isLogical ? !logicalOperands.add(operand) : isOperandCopied(call, i))) {
+        if (isLogical ? !logicalOperands.add(operand) : copied.contains(i)) {
           requireColumnsFrom(first);
         }
       }
