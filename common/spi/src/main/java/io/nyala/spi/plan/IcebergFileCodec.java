@@ -77,13 +77,17 @@ final class IcebergFileCodec {
     out.writeSignedLong(field.id());
     out.writeStrings(field.mappedNames());
     out.writeList(field.children(), IcebergFileCodec::writeFieldId);
+    out.writeEnum(field.textForm());
   }
 
   private static FieldId readFieldId(WireReader in) {
     in.enterNesting();
     FieldId field =
         new FieldId(
-            in.readSignedInt(), in.readStrings(), in.readList(IcebergFileCodec::readFieldId));
+            in.readSignedInt(),
+            in.readStrings(),
+            in.readList(IcebergFileCodec::readFieldId),
+            in.readEnum(FieldId.TextForm.values()));
     in.leaveNesting();
     return field;
   }

@@ -11,7 +11,18 @@ import java.util.List;
  * @param children the ids of the column's nested parts, in the order of {@link
  *     io.nyala.spi.type.DataType#children}
  */
-public record FieldId(int id, List<String> mappedNames, List<FieldId> children) {
+public record FieldId(int id, List<String> mappedNames, List<FieldId> children, TextForm textForm) {
+  /** The Iceberg type of a field that SQL sees as STRING, although files store it otherwise. */
+  public enum TextForm {
+    NONE,
+    UUID,
+    TIME
+  }
+
+  public FieldId(int id, List<String> mappedNames, List<FieldId> children) {
+    this(id, mappedNames, children, TextForm.NONE);
+  }
+
   public FieldId {
     mappedNames = List.copyOf(mappedNames);
     children = List.copyOf(children);

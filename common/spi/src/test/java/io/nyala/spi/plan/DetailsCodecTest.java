@@ -32,7 +32,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The expected bytes are those of plan format 19. Remote work adds the servers of its tenant. */
+/**
+ * The expected bytes are those of plan format 19. Remote work adds the servers of its tenant, and a
+ * field id its text form.
+ */
 final class DetailsCodecTest {
   private static final String SPLIT = "00022f660204060004000000000000000000";
   private static final String WRITE =
@@ -63,7 +66,7 @@ final class DetailsCodecTest {
             List.of(new IcebergFile.DeletionVector(DELETES, 1, 2, 3)),
             Optional.of(new IcebergFile.Lineage(8, 9)),
             Map.of(0, new Literal(DataType.INT, 4L))),
-        "0001022f66010201016100010001022f780a0c0e01020406011012010004010800");
+        "0001022f6601020101610000010001022f780a0c0e01020406011012010004010800");
     assertSplitBytes(
         REMOTE, "0000010001640174016f0101610400010170017101016b0176010b6b61666b613a2f2f623a31");
   }

@@ -56,6 +56,7 @@ final class AvroFields {
       case LONG ->
           switch (logical) {
             case "" -> DataType.BIGINT;
+            case "time-micros" -> FileField.TIME_MICROS;
             case "timestamp-millis", "timestamp-micros" -> DataType.TIMESTAMP;
             default -> FileField.OTHER_TYPE;
           };

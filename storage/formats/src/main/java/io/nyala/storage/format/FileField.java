@@ -18,6 +18,9 @@ public record FileField(
   public static final int NO_FIELD_ID = -1;
   public static final DataType OTHER_TYPE = new DataType.UnsupportedType("another type");
 
+  /** The {@link #valueType} of a time of day in microseconds. */
+  public static final DataType TIME_MICROS = new DataType.UnsupportedType("time");
+
   /** Maximum nesting depth to which a file's schema is read. */
   public static final int MAX_DEPTH = 64;
 

@@ -179,6 +179,10 @@ final class ParquetColumnResolver {
           ? FileField.OTHER_TYPE
           : DataType.TIMESTAMP;
     }
+    if (logical instanceof LogicalTypeAnnotation.TimeLogicalTypeAnnotation time
+        && time.getUnit() == LogicalTypeAnnotation.TimeUnit.MICROS) {
+      return FileField.TIME_MICROS;
+    }
     if (logical instanceof LogicalTypeAnnotation.DateLogicalTypeAnnotation) {
       return DataType.DATE;
     }

@@ -47,6 +47,8 @@ import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.mapping.NameMapping;
 import org.apache.iceberg.mapping.NameMappingParser;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Types;
 import org.apache.iceberg.types.Types.NestedField;
 import org.jspecify.annotations.Nullable;
 
@@ -377,6 +379,35 @@ final class FilePlanner {
     @Override
     public Schema schema() {
       return chosenSnapshot.schema();
+    }
+
+    /**
+     * Returns the types by whose bounds the library decides whether an equality delete can apply to
+     * a file. It compares UUIDs as signed numbers, unlike the writers of the bounds, and would miss
+     * deletes. It does not compare the bounds of a variant.
+     */
+    @Override
+    public Map<Integer, Schema> schemas() {
+      Map<Integer, Schema> schemas = new HashMap<>(super.schemas());
+      schemas.replaceAll((id, schema) -> new Schema(id, withUuidsAsVariants(schema.asStruct())));
+      return schemas;
+    }
+
+    private static List<NestedField> withUuidsAsVariants(Types.StructType struct) {
+      List<NestedField> fields = new ArrayList<>();
+      for (NestedField field : struct.fields()) {
+        Type type = field.type();
+        if (type.isStructType()) {
+          type = Types.StructType.of(withUuidsAsVariants(type.asStructType()));
+        } else if (type.typeId() == Type.TypeID.UUID) {
+          type = Types.VariantType.get();
+        }
+        fields.add(
+            field.isOptional()
+                ? NestedField.optional(field.fieldId(), field.name(), type)
+                : NestedField.required(field.fieldId(), field.name(), type));
+      }
+      return fields;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.nyala.spi.type.DataType.UnsupportedType;
 import io.nyala.spi.type.TimestampValue;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -72,7 +73,7 @@ public final class IcebergTypes {
         case DATE -> DataType.DATE;
         case TIMESTAMP -> timestampType(((Types.TimestampType) type).shouldAdjustToUTC());
         case TIMESTAMP_NANO -> timestampType(((Types.TimestampNanoType) type).shouldAdjustToUTC());
-        case STRING -> DataType.STRING;
+        case STRING, UUID, TIME -> DataType.STRING;
         case FIXED, BINARY -> DataType.BINARY;
         case DECIMAL -> {
           Types.DecimalType decimal = (Types.DecimalType) type;
@@ -127,7 +128,17 @@ public final class IcebergTypes {
     return new FieldId(
         field.fieldId(),
         mapped == null ? List.of() : List.copyOf(mapped.names()),
-        childFields(field).stream().map(part -> toFieldId(part, mapping)).toList());
+        childFields(field).stream().map(part -> toFieldId(part, mapping)).toList(),
+        textFormOf(field.type()));
+  }
+
+  /** Returns the form of a type that is read as STRING but cannot be written, or else NONE. */
+  public static FieldId.TextForm textFormOf(Type type) {
+    return switch (type.typeId()) {
+      case UUID -> FieldId.TextForm.UUID;
+      case TIME -> FieldId.TextForm.TIME;
+      default -> FieldId.TextForm.NONE;
+    };
   }
 
   /** Returns the fields of a struct, the element of a list, or the key and value of a map. */
@@ -153,7 +164,8 @@ public final class IcebergTypes {
           case FLOAT, DOUBLE -> Double.valueOf(((Number) value).doubleValue());
           case TIMESTAMP -> toTimestamp((Long) value, MICROS_PER_SECOND);
           case TIMESTAMP_NANO -> toTimestamp((Long) value, NANOS_PER_SECOND);
-          case STRING -> value.toString();
+          case STRING, UUID -> value.toString();
+          case TIME -> LocalTime.ofNanoOfDay((Long) value * 1_000).toString();
           case DECIMAL -> (BigDecimal) value;
           default ->
               new ByteString(

@@ -41,6 +41,12 @@ public final class IcebergValues {
                 time.seconds(), time.nanos(), type.typeId() == Type.TypeID.TIMESTAMP_NANO));
       }
       case BINARY, FIXED -> ByteBuffer.wrap(((ByteString) value).toByteArray());
+      case UUID, TIME ->
+          throw new NyalaException(
+              ErrorCode.NOT_SUPPORTED,
+              "Partitions of the Iceberg type "
+                  + type
+                  + " can only be read. Change them with another engine");
       default -> value;
     };
   }

@@ -36,7 +36,7 @@ final class MetadataRowText {
   private MetadataRowText() {}
 
   /**
-   * Returns a copy of a schema in which every type without an SQL equivalent, such as UUID, is
+   * Returns a copy of a schema in which every type without an SQL equivalent, such as VARIANT, is
    * replaced by STRING. Such types occur in partition values and min/max bounds.
    */
   static Schema withUnsupportedTypesAsStrings(Schema schema) {

@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.iceberg.FileScanTask;
@@ -57,6 +59,9 @@ final class PartitionSelection {
 
   /** The column index that stands for any virtual column. */
   private static final int VIRTUAL_COLUMN = Integer.MAX_VALUE - 1;
+
+  private static final Pattern UUID_TEXT =
+      Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
   private final List<NestedField> columns;
   private final @Nullable QueryConstants constants;
@@ -129,6 +134,10 @@ final class PartitionSelection {
           switch (type.typeId()) {
             case INTEGER, DATE -> value instanceof Long number ? (Object) number.intValue() : null;
             case LONG -> value;
+            case UUID ->
+                value instanceof String text && UUID_TEXT.matcher(text).matches()
+                    ? UUID.fromString(text)
+                    : null;
             default -> ManifestConditions.toIcebergValue(type, value);
           };
       if (stored == null || !transform.canTransform(type)) {

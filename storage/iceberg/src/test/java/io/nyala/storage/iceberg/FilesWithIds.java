@@ -4,9 +4,11 @@ import io.nyala.storage.format.testing.StorageFixture;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.apache.avro.file.DataFileWriter;
 import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericDatumWriter;
@@ -23,6 +25,7 @@ import org.apache.iceberg.Schema;
 import org.apache.iceberg.avro.AvroSchemaUtil;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types.NestedField;
+import org.apache.iceberg.util.UUIDUtil;
 import org.apache.orc.OrcFile;
 import org.apache.orc.TypeDescription;
 import org.apache.orc.Writer;
@@ -31,6 +34,7 @@ import org.apache.parquet.example.data.simple.SimpleGroup;
 import org.apache.parquet.hadoop.ParquetWriter;
 import org.apache.parquet.hadoop.example.ExampleParquetWriter;
 import org.apache.parquet.io.LocalOutputFile;
+import org.apache.parquet.io.api.Binary;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.MessageTypeParser;
 
@@ -111,9 +115,18 @@ final class FilesWithIds {
         }
         yield struct;
       }
-      case LONG -> TypeDescription.createLong();
+      case LONG, TIME -> TypeDescription.createLong();
+      case UUID -> TypeDescription.createBinary();
       default -> TypeDescription.fromString(type.toString());
     };
+  }
+
+  /** Returns the bytes of a UUID, the microseconds of a time, and any other value as it is. */
+  private static Object stored(Object value) {
+    if (value instanceof UUID id) {
+      return UUIDUtil.convert(id);
+    }
+    return value instanceof LocalTime time ? (Object) (time.toNanoOfDay() / 1_000) : value;
   }
 
   private static void set(ColumnVector vector, int row, Object value) {
@@ -121,11 +134,14 @@ final class FilesWithIds {
       vector.noNulls = false;
       vector.isNull[row] = true;
     } else if (vector instanceof LongColumnVector longs) {
-      longs.vector[row] = ((Number) value).longValue();
+      longs.vector[row] = ((Number) stored(value)).longValue();
     } else if (vector instanceof DoubleColumnVector doubles) {
       doubles.vector[row] = ((Number) value).doubleValue();
     } else if (vector instanceof BytesColumnVector bytes) {
-      byte[] text = value.toString().getBytes(StandardCharsets.UTF_8);
+      byte[] text =
+          stored(value) instanceof byte[] id
+              ? id
+              : value.toString().getBytes(StandardCharsets.UTF_8);
       bytes.setRef(row, text, 0, text.length);
     } else if (vector instanceof StructColumnVector struct) {
       for (int i = 0; i < struct.fields.length; i++) {
@@ -173,6 +189,8 @@ final class FilesWithIds {
                 case INTEGER -> "int32 " + name + id + ";";
                 case DATE -> "int32 " + name + " (DATE)" + id + ";";
                 case LONG -> "int64 " + name + id + ";";
+                case TIME -> "int64 " + name + " (TIME(MICROS,false))" + id + ";";
+                case UUID -> "fixed_len_byte_array(16) " + name + " (UUID)" + id + ";";
                 case FLOAT -> "float " + name + id + ";";
                 case STRING -> "binary " + name + " (STRING)" + id + ";";
                 case LIST ->
@@ -199,7 +217,7 @@ final class FilesWithIds {
 
   private static void fill(Group group, Type type, List<?> values) {
     for (int i = 0; i < values.size(); i++) {
-      Object value = values.get(i);
+      Object value = stored(values.get(i));
       Type part = parts(type).get(i).type();
       if (value instanceof Integer number) {
         group.add(i, number.intValue());
@@ -207,6 +225,8 @@ final class FilesWithIds {
         group.add(i, number.longValue());
       } else if (value instanceof Float number) {
         group.add(i, number.floatValue());
+      } else if (value instanceof byte[] bytes) {
+        group.add(i, Binary.fromConstantByteArray(bytes));
       } else if (value instanceof String text) {
         group.add(i, text);
       } else if (value != null) {
@@ -245,7 +265,8 @@ final class FilesWithIds {
                     record.put(field.pos(), datum(field.schema(), parts(value).get(field.pos()))));
         yield record;
       }
-      default -> value;
+      case FIXED -> new GenericData.Fixed(type, (byte[]) stored(value));
+      default -> stored(value);
     };
   }
 }

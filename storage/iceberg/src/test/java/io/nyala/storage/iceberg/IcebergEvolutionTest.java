@@ -294,13 +294,13 @@ final class IcebergEvolutionTest {
     Table table =
         create(
             new Schema(
-                optional(1, "U", Types.UUIDType.get()),
-                optional(2, "t", Types.ListType.ofOptional(5, Types.TimeType.get())),
+                optional(1, "U", Types.UnknownType.get()),
+                optional(2, "t", Types.ListType.ofOptional(5, Types.VariantType.get())),
                 optional(3, "v", Types.VariantType.get())));
     assertThat(current(table).columns())
         .allMatch(column -> column.type() instanceof DataType.UnsupportedType)
         .map(column -> column.name() + " " + column.type().hiveName())
-        .containsExactly("u uuid", "t array<time>", "v variant");
+        .containsExactly("u unknown", "t array<variant>", "v variant");
   }
 
   @Test

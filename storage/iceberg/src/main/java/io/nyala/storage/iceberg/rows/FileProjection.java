@@ -8,6 +8,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.source.FieldId;
+import io.nyala.spi.source.FieldId.TextForm;
 import io.nyala.spi.source.IcebergFile;
 import io.nyala.spi.source.NestedColumnSelection;
 import io.nyala.spi.source.ScanColumn;
@@ -137,7 +138,8 @@ final class FileProjection {
       reading = planField(id, type, fieldsInFile.get(position));
       boolean isWidenedFloat =
           reading.type().kind() == TypeKind.FLOAT && type.kind() == TypeKind.DOUBLE;
-      columnsWithoutPushdown.set(outputColumns.size(), isWidenedFloat || type.isNested());
+      columnsWithoutPushdown.set(
+          outputColumns.size(), isWidenedFloat || type.isNested() || reading.conversion() != null);
       read = reading.conversion() == null ? parts : NestedColumnSelection.WHOLE;
     }
     String name = fileColumns.get(position).name();
@@ -269,6 +271,9 @@ final class FileProjection {
               + id.id()
               + " differs from the table's schema");
     }
+    if (id.textForm() != TextForm.NONE) {
+      return planText(id, stored.valueType());
+    }
     if (stored.shape() == Shape.FLOAT && type.kind() == TypeKind.DOUBLE) {
       // A vector of type FLOAT already stores its values as Java doubles, so no conversion is
       // needed.
@@ -278,6 +283,17 @@ final class FileProjection {
     boolean isStoredAsUtcTimestamp =
         type.kind() == TypeKind.TIMESTAMPLOCALTZ && format != StorageFormat.Kind.ORC;
     return new ReadPlan(isStoredAsUtcTimestamp ? DataType.TIMESTAMP : type, null);
+  }
+
+  private ReadPlan planText(FieldId id, DataType stored) {
+    boolean isTime = id.textForm() == TextForm.TIME;
+    if (isTime && !stored.equals(DataType.BIGINT) && !stored.equals(FileField.TIME_MICROS)) {
+      throw unreadableFileError(
+          "it does not store the time with the id " + id.id() + " as microseconds");
+    }
+    return new ReadPlan(
+        isTime ? DataType.BIGINT : DataType.BINARY,
+        values -> TextForms.toTexts(id.textForm(), values));
   }
 
   private ReadPlan planChild(FieldId id, DataType type, int part, List<FileField> stored) {

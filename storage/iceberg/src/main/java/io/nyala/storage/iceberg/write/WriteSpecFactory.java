@@ -7,6 +7,7 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessDecision;
+import io.nyala.spi.source.FieldId;
 import io.nyala.spi.source.IcebergWrite;
 import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.source.WriteDetails;
@@ -35,6 +36,7 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.TableUtil;
 import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.types.Types;
 
 /**
@@ -159,6 +161,16 @@ final class WriteSpecFactory {
                 + " has the type "
                 + column.type().hiveName()
                 + ", which has no SQL equivalent");
+      }
+    }
+    for (var field : TypeUtil.indexById(schema.asStruct()).values()) {
+      if (IcebergTypes.textFormOf(field.type()) != FieldId.TextForm.NONE) {
+        throw notWritableError(
+            "its column "
+                + schema.findColumnName(field.fieldId())
+                + " has the type "
+                + field.type()
+                + ", which Nyala only reads. Write it with another engine");
       }
     }
     List<Column> partitionColumns = new ArrayList<>();
