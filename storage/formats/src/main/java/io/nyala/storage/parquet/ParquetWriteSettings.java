@@ -34,6 +34,9 @@ record ParquetWriteSettings(
    */
   private static final String BLOOM_FILTER_PROPERTY = "parquet.bloom.filter.enabled";
 
+  /** The library tries so many sizes, each half of the previous one, and keeps the best. */
+  private static final int BLOOM_FILTER_SIZES = 10;
+
   private static final String BLOOM_FILTER_DISTINCT_VALUES_PREFIX =
       "parquet.bloom.filter.expected.ndv#";
 
@@ -58,9 +61,12 @@ record ParquetWriteSettings(
             // pages of wide rows too large.
             .withMinRowCountForPageSizeCheck(1)
             .withDictionaryEncoding(!"false".equalsIgnoreCase(properties.get(DICTIONARY_PROPERTY)))
+            // Without this, a filter whose number of values is not given takes 1 MiB per row group.
+            .withAdaptiveBloomFilterEnabled(true)
             .withBloomFilterEnabled("true".equalsIgnoreCase(properties.get(BLOOM_FILTER_PROPERTY)));
     for (Column column : write.columns()) {
       String name = column.name();
+      propertiesBuilder.withBloomFilterCandidatesNumber(name, BLOOM_FILTER_SIZES);
       String bloomFilterSetting = properties.get(BLOOM_FILTER_PROPERTY + "#" + name);
       if (bloomFilterSetting != null) {
         propertiesBuilder.withBloomFilterEnabled(name, "true".equalsIgnoreCase(bloomFilterSetting));

@@ -88,7 +88,11 @@ class ChunkEncoderTest {
           .isEqualTo(library.getSizeStatistics().getRepetitionLevelHistogram());
       assertThat(own.getSizeStatistics().getDefinitionLevelHistogram())
           .isEqualTo(library.getSizeStatistics().getDefinitionLevelHistogram());
-      assertThat(own.getStatistics()).isEqualTo(library.getStatistics());
+      if (actual.get(i).values().contains(Double.NaN)) {
+        assertThat(own.getStatistics().hasNonNullValue()).isFalse();
+      } else {
+        assertThat(own.getStatistics()).isEqualTo(library.getStatistics());
+      }
       assertThat(own.getSizeStatistics().getUnencodedByteArrayDataBytes())
           .isEqualTo(library.getSizeStatistics().getUnencodedByteArrayDataBytes());
       assertThat(own.hasDictionaryPage()).isEqualTo(library.hasDictionaryPage());
@@ -137,6 +141,17 @@ class ChunkEncoderTest {
                   : row < 3_000 ? Map.of() : Collections.singletonMap("k" + row % 4, run)));
     }
     return rows;
+  }
+
+  @Test
+  void bloomFiltersFitTheNumberOfValues() throws IOException {
+    Path file = directory.resolve("filtered");
+    ParquetFixture.write(
+        file,
+        List.of(new Column("id", DataType.BIGINT, "")),
+        new Random(1).longs(9_000).mapToObj(id -> List.<Object>of(id)).toList(),
+        Map.of("parquet.bloom.filter.enabled", "true"));
+    assertThat(file.toFile().length()).isBetween(80_000L, 110_000L);
   }
 
   @Test

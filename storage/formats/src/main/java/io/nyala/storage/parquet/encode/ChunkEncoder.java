@@ -202,7 +202,9 @@ public final class ChunkEncoder {
             bytesOf(references == null ? plainValues : references)),
         definitionLevels.count(),
         rowCount,
-        statistics,
+        // Bounds leave NaN out, so readers such as DuckDB would skip it for x > 1. Empty statistics
+        // make the library omit the bounds of the whole chunk.
+        statistics.getNanCount() > 0 ? Statistics.getBuilderForReading(type).build() : statistics,
         // Like the library, omit histograms that follow from the numbers of values and NULLs.
         new SizeStatistics(
             type, stringBytes, repetitionLevels.histogram(1), definitionLevels.histogram(2)),
