@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads logs that Spark would not write. */
+/** Reads logs that Spark would not write, and tries statements that only Spark has. */
 @Tag("ci")
 final class DeltaWritersTest {
   @TempDir static Path directory;
@@ -55,6 +55,16 @@ final class DeltaWritersTest {
     assertThat(lab.rows("select count(id) from unescaped")).isEqualTo("[[40]]");
     lab.run("refresh unescaped");
     assertThat(lab.rows("select count(id) from unescaped version as of 5")).isEqualTo("[[40]]");
+  }
+
+  @Test
+  void inspectionsTellWhatTheTableCannotDo() throws Exception {
+    lab.register("sales", "seen");
+    assertThat(lab.error("show partitions seen")).contains("SELECT DISTINCT");
+    assertThat(lab.error("describe history seen"))
+        .startsWith("NOT_SUPPORTED")
+        .contains("Delta Lake");
+    lab.run("create table history (seen int)", "describe history seen");
   }
 
   @Test

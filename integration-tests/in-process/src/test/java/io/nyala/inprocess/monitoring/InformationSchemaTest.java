@@ -112,6 +112,23 @@ final class InformationSchemaTest {
   }
 
   @Test
+  void tablesThatAreOnlyReadAreNotInsertable() throws Exception {
+    for (String kind : List.of("delta", "hudi")) {
+      var table = server.metastore().table("large", "t0").deepCopy();
+      table.setDbName("default");
+      table.setTableName(kind);
+      table.putToParameters("spark.sql.sources.provider", kind);
+      server.metastore().create(table);
+    }
+    rows("admin", "create table plain (a int)");
+    assertThat(
+            rows(
+                "admin",
+                "select table_name, is_insertable_into from information_schema.tables where table_schema = 'default' order by 1"))
+        .isEqualTo("[[delta, NO], [hudi, NO], [plain, YES]]");
+  }
+
+  @Test
   void aUserWithoutPoliciesReadsNoRowsAndChangesNothing() {
     for (String table : List.of("schemata", "tables", "columns", "views")) {
       assertThat(rows("nobody", "select * from information_schema." + table)).isEqualTo("[]");

@@ -8,6 +8,7 @@ import io.nyala.planner.parser.AlterStatement.SetProperties;
 import io.nyala.planner.parser.AlterStatement.UnsetProperties;
 import io.nyala.planner.parser.DefinitionStatement.DropTable;
 import io.nyala.planner.parser.InspectionStatement.ShowCreateTable;
+import io.nyala.planner.parser.InspectionStatement.ShowPartitions;
 import io.nyala.server.ddl.CatalogStatements;
 import io.nyala.server.ddl.inspect.CreateTableText;
 import io.nyala.server.statement.CompiledStatement;
@@ -17,6 +18,8 @@ import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.table.TableFormats;
 import java.util.Collection;
 import java.util.Map;
@@ -46,6 +49,15 @@ public final class DeltaStatements {
           kind.useCommonHandler(
               UnsetProperties.class, (table, unset) -> requireOutsideLog(table, unset.keys()));
           kind.on(ShowCreateTable.class, DeltaStatements::compileShowCreateTable);
+          kind.on(
+              ShowPartitions.class,
+              (context, table, statement) -> {
+                throw new NyalaException(
+                    ErrorCode.NOT_SUPPORTED,
+                    "SHOW PARTITIONS is not supported for the Delta Lake table "
+                        + table.name()
+                        + ". Use SELECT DISTINCT with the partition columns, which DESCRIBE lists");
+              });
         });
   }
 

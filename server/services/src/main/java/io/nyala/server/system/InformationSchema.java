@@ -51,7 +51,9 @@ public final class InformationSchema {
               "self_referencing_column_name reference_generation user_defined_type_catalog user_defined_type_schema user_defined_type_name"),
           List.of(
               column(
-                  "is_insertable_into", "string", "NO for views and system tables, otherwise YES"),
+                  "is_insertable_into",
+                  "string",
+                  "NO for views, system tables and kinds of tables that are only read, otherwise YES"),
               column("is_typed", "string", "always NO")),
           unused("commit_action"),
           List.of(column("table_comment", "string", "comment of the table")));

@@ -8,9 +8,12 @@ import io.nyala.server.query.QueryDriver;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementSession;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.ForeignObjects;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
@@ -91,30 +94,53 @@ record InformationSchemaScan(
 
   void readTables() {
     forEachDatabase(
-        (database, tables) ->
-            tables.forEach(
-                table -> {
-                  String type =
-                      switch (table.kind()) {
-                        case MANAGED_TABLE, EXTERNAL_TABLE -> "BASE TABLE";
-                        case VIRTUAL_VIEW -> "VIEW";
-                        case MATERIALIZED_VIEW -> "MATERIALIZED VIEW";
-                      };
-                  Map<String, Object> row = rowOf(table.name());
-                  row.putAll(
-                      Map.of(
-                          "table_type",
-                          type,
-                          "is_typed",
-                          "NO",
-                          "table_comment",
-                          table.comment(),
-                          "is_insertable_into",
-                          yesOrNo(
-                              type.equals("BASE TABLE")
-                                  && !metastore.systemTables().contains(table.name()))));
-                  add(row);
-                }));
+        (database, tables) -> {
+          Set<TableName> insertable = findInsertable(database, tables);
+          tables.forEach(
+              table -> {
+                String type =
+                    switch (table.kind()) {
+                      case MANAGED_TABLE, EXTERNAL_TABLE -> "BASE TABLE";
+                      case VIRTUAL_VIEW -> "VIEW";
+                      case MATERIALIZED_VIEW -> "MATERIALIZED VIEW";
+                    };
+                Map<String, Object> row = rowOf(table.name());
+                row.putAll(
+                    Map.of(
+                        "table_type",
+                        type,
+                        "is_typed",
+                        "NO",
+                        "table_comment",
+                        table.comment(),
+                        "is_insertable_into",
+                        yesOrNo(type.equals("BASE TABLE") && insertable.contains(table.name()))));
+                add(row);
+              });
+        });
+  }
+
+  /** Loads the tables only if the query reads the answer. */
+  private Set<TableName> findInsertable(String database, List<TableSummary> tables) {
+    Set<TableName> names = new HashSet<>();
+    if (neededColumns.contains("is_insertable_into")) {
+      forEachBatch(
+          database,
+          tables,
+          batch ->
+              batch.stream().filter(this::isInsertable).forEach(table -> names.add(table.name())));
+    }
+    return names;
+  }
+
+  private boolean isInsertable(TableSnapshot table) {
+    try {
+      ForeignObjects.requireWritable(table);
+    } catch (NyalaException e) {
+      return false;
+    }
+    return !metastore.systemTables().contains(table.name())
+        && (table.has(TableCapability.ROW_CHANGES) || !table.has(TableCapability.FILE_MANIFESTS));
   }
 
   void readColumns() {

@@ -21,7 +21,8 @@ public final class ImpalaRefusals {
   }
 
   public static NyalaException historyError() {
-    return notSupported("DESCRIBE HISTORY. Use SELECT * FROM database.table.history");
+    return notSupported(
+        "DESCRIBE HISTORY. For an Iceberg table, use SELECT * FROM database.table.history. For a Delta Lake table, run it in Spark");
   }
 
   static NyalaException kudu(String form) {

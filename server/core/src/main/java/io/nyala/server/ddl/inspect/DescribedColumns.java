@@ -3,6 +3,7 @@ package io.nyala.server.ddl.inspect;
 import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.InspectionStatement.DescribeTable;
 import io.nyala.planner.parser.QualifiedName;
+import io.nyala.planner.parser.impala.ImpalaRefusals;
 import io.nyala.server.ddl.table.TableClauses;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
@@ -22,6 +23,13 @@ final class DescribedColumns {
    */
   static DescribeTable withColumnAfterDot(StatementContext context, DescribeTable statement) {
     QualifiedName written = statement.table();
+    // Hive's grammar reads the DESCRIBE HISTORY t of other engines as a column of the table
+    // history.
+    if (written.toString().equals("history")
+        && statement.column().isPresent()
+        && !isVisibleTable(context, context.resolve(written))) {
+      throw ImpalaRefusals.historyError();
+    }
     if (written.database().isEmpty() || statement.column().isPresent()) {
       return statement;
     }
