@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The storage format of a table or partition, as the metastore describes it.
@@ -20,6 +21,16 @@ public record StorageFormat(
     String outputFormat,
     String serdeLibrary,
     Map<String, String> serdeProperties) {
+  /** The properties that Hive takes from the table, even if a partition has its own value. */
+  static final Set<String> TABLE_WIDE_KEYS =
+      Set.of(
+          "skip.header.line.count",
+          "skip.footer.line.count",
+          "textinputformat.record.delimiter",
+          "orc.force.positional.evolution",
+          "parquet.column.index.access",
+          "avro.schema.literal");
+
   public StorageFormat {
     serdeProperties = Map.copyOf(serdeProperties);
   }
@@ -36,6 +47,19 @@ public record StorageFormat(
     Map<String, String> all = new HashMap<>(serdeProperties);
     all.putAll(tableParameters);
     return withSerdeProperties(all);
+  }
+
+  /** Returns a copy that also has the given properties, unless it has values of its own. */
+  public StorageFormat withDefaults(Map<String, String> defaults) {
+    return withSerdeProperties(defaults).withTableParameters(serdeProperties);
+  }
+
+  /** Returns a table's parameters, completed by the SerDe properties that count for all files. */
+  public Map<String, String> fileParameters(Map<String, String> tableParameters) {
+    Map<String, String> all = new HashMap<>(serdeProperties);
+    all.keySet().retainAll(TABLE_WIDE_KEYS);
+    all.putAll(tableParameters);
+    return all;
   }
 
   public StorageFormat withSerdeProperties(Map<String, String> changed) {

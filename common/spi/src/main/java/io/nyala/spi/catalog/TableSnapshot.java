@@ -3,6 +3,7 @@ package io.nyala.spi.catalog;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -142,6 +143,34 @@ public record TableSnapshot(
    */
   public boolean isTimeTravelOrMetadataTable() {
     return snapshotId < 0;
+  }
+
+  /** Returns the parameters for readers and writers, see {@link StorageFormat#fileParameters}. */
+  public Map<String, String> fileParameters() {
+    return storage.fileParameters(parameters);
+  }
+
+  /**
+   * Returns the format in which the files of a partition are read. As in Hive, the partition's
+   * SerDe properties win over the table's parameters, and these over the table's SerDe properties.
+   * Unlike in Hive, a mere copy of the table's SerDe property does not win, because writers follow
+   * the parameter. Parameters that no SerDe property names are not added.
+   */
+  public StorageFormat formatOf(PartitionSnapshot partition) {
+    StorageFormat own = partition.storage();
+    Map<String, String> all = new HashMap<>(storage.serdeProperties());
+    all.replaceAll(parameters::getOrDefault);
+    own.serdeProperties()
+        .forEach(
+            (key, value) -> {
+              if (!value.equals(storage.serdeProperties().get(key))
+                  && !StorageFormat.TABLE_WIDE_KEYS.contains(key)) {
+                all.put(key, value);
+              }
+            });
+    return all.equals(own.serdeProperties()) || SparkProperties.hasOwnLayout(this)
+        ? own
+        : own.withSerdeProperties(all);
   }
 
   /** Returns a copy with other parameters. They can change which of Hive's kinds the table is. */

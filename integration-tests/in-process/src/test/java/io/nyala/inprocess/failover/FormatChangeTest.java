@@ -25,7 +25,7 @@ final class FormatChangeTest {
       LocalServer.Client reader = second.client(TestAccessControl.ADMIN, new TestAccessControl());
       for (String statement :
           List.of(
-              "create table t (id int, s string) partitioned by (p int)",
+              "create table t (id int, s string) partitioned by (p int) row format delimited fields terminated by '#'",
               "insert into t values (1, 'a', 1)",
               "alter table t set serdeproperties ('field.delim' = ',')")) {
         assertThat(writer.ask(statement).error()).isEmpty();

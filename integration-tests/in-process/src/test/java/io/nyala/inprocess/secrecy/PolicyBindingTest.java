@@ -219,6 +219,9 @@ final class PolicyBindingTest {
         "alter table masked set tblproperties ('paths' = 'ssn, id')",
         "alter table masked set serdeproperties ('id' = '$.ssn')",
         "alter table masked_parts partition (p = 2) set serdeproperties ('field.delim' = '|')",
+        "alter table masked_parts set serdeproperties ('field.delim' = '|')",
+        "alter table masked_parts unset serdeproperties ('field.delim')",
+        "alter table masked_parts set serde 'org.apache.hadoop.hive.serde2.OpenCSVSerde' with serdeproperties ('field.delim' = '|')",
       })
   void dataCannotLeaveItsPolicy(String sql) {
     assertThat(owner.ask(sql).error()).containsPattern("of policy \\d+ .*Ask an administrator");

@@ -6,11 +6,12 @@ import io.nyala.inprocess.secrecy.LocalServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An overwrite gives a partition the table's current format, as in Hive. */
+/** Partitions keep their format until an overwrite, and inherit properties, as in Hive. */
 final class PartitionFormatsTest {
   @TempDir private static Path directory;
   private static LocalServer server;
@@ -29,7 +30,9 @@ final class PartitionFormatsTest {
 
   private static void create(String name, String change) {
     admin.run(
-        "create table " + name + " (id int, s string) partitioned by (p int) stored as textfile",
+        "create table "
+            + name
+            + " (id int, s string) partitioned by (p int) row format delimited fields terminated by '#'",
         "insert into " + name + " values (1, 'a', 1), (2, 'b', 2)",
         "alter table " + name + " set " + change);
   }
@@ -54,5 +57,97 @@ final class PartitionFormatsTest {
         "insert into " + name + " values (8, 'y', 1)");
     assertThat(admin.rows(query)).isEqualTo("[[7, x, 1], [8, y, 1], [2, b, 2]]");
     assertThat(admin.rows("show create table " + name)).doesNotContain("nyala.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "text, table, textfile",
+    "sequence, table, sequencefile",
+    "insert_only, transactional table, textfile tblproperties ('transactional_properties' = 'insert_only')"
+  })
+  void partitionsInheritLaterProperties(String prefix, String kind, String format) {
+    String name = prefix + "_heir";
+    String query = "select count(id), count(s) from " + name;
+    admin.run(
+        "create %s %s (id int, s string) partitioned by (p int) stored as %s"
+            .formatted(kind, name, format),
+        "insert into " + name + " values (1, '', 1), (2, 'x', 1)",
+        "analyze table " + name + " compute statistics for columns");
+    assertThat(admin.rows(query)).isEqualTo("[[2, 2]]");
+    admin.run("alter table " + name + " set serdeproperties ('serialization.null.format' = '')");
+    assertThat(admin.rows(query)).isEqualTo("[[2, 1]]");
+    admin.run("insert into " + name + " partition (p = 1) values (3, null)");
+    assertThat(admin.rows(query)).isEqualTo("[[3, 1]]");
+  }
+
+  @Test
+  void anAppendStoresTheInheritedProperties() {
+    create("appended", "serdeproperties ('serialization.null.format' = 'a')");
+    admin.run(
+        "insert into appended values (3, null, 1)",
+        "alter table appended set serdeproperties ('serialization.null.format' = 'b')");
+    assertThat(admin.rows("select s from appended order by id"))
+        .isEqualTo("[[null], [null], [null]]");
+    assertThat(admin.error("insert into appended values (4, null, 1)"))
+        .startsWith("WRONG_FILE_FORMAT");
+  }
+
+  @Test
+  void ownPropertiesOfAPartitionWinOverTableParameters() {
+    create("own", "tblproperties ('serialization.null.format' = 'a', 'field.delim' = ',')");
+    admin.run(
+        "insert overwrite table own values (1, 'a', 1), (2, 'b', 1), (3, 'a', 2), (4, 'b', 2)",
+        "alter table own partition (p = 2) set serdeproperties ('serialization.null.format' = 'b')");
+    assertThat(admin.rows("select s from own order by id")).isEqualTo("[[null], [b], [a], [null]]");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      csv   | org.apache.hadoop.hive.serde2.OpenCSVSerde | 'separatorChar' = '#'     | 1#x
+      json  | org.openx.data.jsonserde.JsonSerDe         | 'mapping.s' = 't'         | {"t":"x"}
+      lazy  | org.apache.hadoop.hive.serde2.lazy.LazySimpleSerDe | 'field.delim' = ',' | 1,x
+      """)
+  void eachSerdeInherits(String name, String serde, String property, String line) {
+    admin.run(
+        "create external table %s_lines (line string) location '%s'"
+            .formatted(name, directory.resolve(name).toUri()),
+        "insert into %s_lines values ('%s')".formatted(name, line),
+        "create external table %s_rows (id string, s string) partitioned by (p int) row format serde '%s'"
+            .formatted(name, serde),
+        "alter table %s_rows add partition (p = 1) location '%s'"
+            .formatted(name, directory.resolve(name).toUri()),
+        "alter table %s_rows set serdeproperties (%s)".formatted(name, property));
+    assertThat(admin.rows("select s from " + name + "_rows")).isEqualTo("[[x]]");
+  }
+
+  @Test
+  void headerLinesInSerdePropertiesCountForReadsWritesAndMerges() {
+    create("headed", "serdeproperties ('skip.header.line.count' = '1')");
+    String query = "select id from headed order by id";
+    assertThat(admin.rows(query)).isEqualTo("[]");
+    admin.run("insert into headed values (3, 'c', 1)", "insert into headed values (4, 'd', 1)");
+    assertThat(admin.rows(query)).isEqualTo("[[3], [4]]");
+    admin.run("alter table headed concatenate");
+    assertThat(admin.rows(query)).isEqualTo("[[3], [4]]");
+    assertThat(admin.rows("select count(distinct input__file__name) from headed"))
+        .isEqualTo("[[1]]");
+    admin.run("alter table headed unset serdeproperties ('skip.header.line.count')");
+    assertThat(admin.rows("select count(*) from headed")).isEqualTo("[[5]]");
+  }
+
+  @Test
+  void conversionToIcebergKeepsWhatPartitionsShow() {
+    admin.run(
+        "create table moved (a int) partitioned by (p int) stored as parquet",
+        "insert into moved values (7, 1)",
+        "alter table moved change a b int",
+        "alter table moved set serdeproperties ('parquet.column.index.access' = 'true')");
+    assertThat(admin.rows("select b from moved")).isEqualTo("[[7]]");
+    admin.ask("alter table moved convert to iceberg");
+    assertThat(admin.rows("select b from moved")).isEqualTo("[[7]]");
   }
 }

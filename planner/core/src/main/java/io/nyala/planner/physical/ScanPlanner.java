@@ -178,7 +178,7 @@ final class ScanPlanner {
             table.columns(),
             scanColumns(scan),
             pushed,
-            table.parameters(),
+            table.fileParameters(),
             table.buckets().filter(buckets -> buckets.version() == 2));
     PlanNode node =
         new PlanNode.TableScan(

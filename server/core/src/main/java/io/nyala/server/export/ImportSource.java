@@ -143,7 +143,7 @@ final class ImportSource {
         .allMatch(
             partition ->
                 !partition.parameters().containsKey(BucketFileNames.BUCKETS_ALTERED_PARAMETER)
-                    && isCompatible.test(partition.storage()));
+                    && isCompatible.test(export.table().formatOf(partition)));
   }
 
   /**

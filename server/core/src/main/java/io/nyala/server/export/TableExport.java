@@ -217,7 +217,7 @@ final class TableExport implements CompiledStatement {
 
   private boolean partitionsHaveFormatOfTable() {
     return partitions.stream()
-        .map(PartitionSnapshot::storage)
+        .map(table::formatOf)
         .allMatch(
             PortableProperties.compatibleFormatPredicate(
                 table.parameters(), table.storage().withTableParameters(table.parameters())));

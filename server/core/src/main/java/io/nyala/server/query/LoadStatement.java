@@ -441,7 +441,7 @@ final class LoadStatement {
     sourceFiles.checkFormatAndCountRows(sourceListing.files(), format.inputFormat());
     Map<String, String> parameters =
         new HashMap<>(new TableTags(Map.of()).parametersWithAddedTags(tagsToAdd));
-    table.parameters().entrySet().stream()
+    table.fileParameters().entrySet().stream()
         .filter(parameter -> appliesToSourceFiles(parameter.getKey()))
         .forEach(parameter -> parameters.put(parameter.getKey(), parameter.getValue()));
     if (removesSourceFiles && !statement.local()) {

@@ -44,7 +44,7 @@ public record NewFileSettings(
             : declared;
     SessionSettings session = context.session().settings();
     Map<String, String> parameters =
-        new HashMap<>(session.writeParameters(storage, tableParameters));
+        new HashMap<>(session.writeParameters(storage, storage.fileParameters(tableParameters)));
     if (session.booleanValue(SessionSetting.COMPRESS_OUTPUT)) {
       parameters.putAll(OutputCompression.withSessionCompression(parameters, session::get));
     }

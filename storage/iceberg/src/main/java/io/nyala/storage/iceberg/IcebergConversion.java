@@ -291,7 +291,10 @@ public record IcebergConversion(IcebergCatalog catalog, IcebergCaller caller, Ta
             caller.cancellation());
     for (int i = 0; i < source.partitions().size(); i++) {
       StorageFormat storage =
-          source.partitions().get(i).storage().withTableParameters(source.table().parameters());
+          source
+              .table()
+              .formatOf(source.partitions().get(i))
+              .withTableParameters(source.table().parameters());
       Optional<Column> exceeded =
           source.files().get(i).stream()
               .filter(file -> file.length() > 0)
@@ -354,7 +357,8 @@ public record IcebergConversion(IcebergCatalog catalog, IcebergCaller caller, Ta
     }
     HdfsAccess hdfs = catalog.tables().hdfs().asUser(caller.hdfsUser());
     ImportedFile imported =
-        ImportedFile.read(hdfs, file, partition.storage().withTableParameters(table.parameters()));
+        ImportedFile.read(
+            hdfs, file, table.formatOf(partition).withTableParameters(table.parameters()));
     if (schemas.add(imported.schema()) && imported.format() == FileFormat.AVRO) {
       requireFileHasAllColumns(table, imported.schema());
     }

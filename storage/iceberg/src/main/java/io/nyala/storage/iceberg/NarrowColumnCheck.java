@@ -65,7 +65,8 @@ record NarrowColumnCheck(
     if (narrow.isEmpty()) {
       return Optional.empty();
     }
-    ScanSpec scan = new ScanSpec(columns, narrow, List.of(), table.parameters(), Optional.empty());
+    ScanSpec scan =
+        new ScanSpec(columns, narrow, List.of(), table.fileParameters(), Optional.empty());
     try {
       FileReader reader = open(scan, ImportedFile.wholeFileSplit(file, storage));
       try {

@@ -158,7 +158,7 @@ final class AcidTarget {
     for (WrittenFile file : files) {
       PartitionSnapshot existingPartition = existingPartitions.get(file.partitionName());
       if (existingPartition != null) {
-        ChangePlanner.requireSameFormat(table, existingPartition);
+        ChangePlanner.requireSameFormat(table, table, existingPartition);
       }
       int slash = file.fileName().indexOf('/');
       partitions

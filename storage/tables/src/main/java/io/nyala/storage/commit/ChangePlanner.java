@@ -139,9 +139,10 @@ final class ChangePlanner {
           PartitionSnapshot existingPartition = existing.get(name);
           Optional<FormatChange> formatChange =
               written.isEmpty() ? Optional.empty() : planFormatChange(existingPartition);
-          if (!written.isEmpty() && formatChange.isEmpty()) {
+          if (!written.isEmpty() && (formatChange.isEmpty() || !target.overwrite())) {
             requireSameFormat(
                 target.table(),
+                current,
                 existingPartition == null ? asSinglePartition(current) : existingPartition);
           }
           List<DataFile> old = oldFiles.getOrDefault(name, List.of());
@@ -284,12 +285,12 @@ final class ChangePlanner {
   }
 
   /**
-   * Returns the change that gives an overwritten partition the format of its new files, as in Hive.
+   * Returns the change that gives a partition the format of its new files, as in Hive. For an
+   * append, it only stores the properties that the partition has inherited so far.
    */
   private Optional<FormatChange> planFormatChange(@Nullable PartitionSnapshot partition) {
     StorageFormat written = target.table().storage();
-    return target.overwrite()
-            && partition != null
+    return partition != null
             && !partition.name().isEmpty()
             && !formatComparisonKey(partition.storage()).equals(formatComparisonKey(written))
             // A rollback could not restore the column types that such files need.
@@ -342,9 +343,10 @@ final class ChangePlanner {
    * @param partition the partition that receives the files. For a new partition or an unpartitioned
    *     table, the caller passes the current table, converted by {@link #asSinglePartition}
    */
-  static void requireSameFormat(TableSnapshot tableAtPlanningTime, PartitionSnapshot partition) {
-    if (formatComparisonKey(partition.storage())
-        .equals(formatComparisonKey(tableAtPlanningTime.storage()))) {
+  static void requireSameFormat(
+      TableSnapshot tableAtPlanningTime, TableSnapshot current, PartitionSnapshot partition) {
+    StorageFormat written = tableAtPlanningTime.formatOf(asSinglePartition(tableAtPlanningTime));
+    if (formatComparisonKey(current.formatOf(partition)).equals(formatComparisonKey(written))) {
       return;
     }
     throw new NyalaException(

@@ -178,7 +178,7 @@ final class Compaction {
     CompactionContext context =
         new CompactionContext(
             table,
-            StorageFormats.withRealFileKind(partition.storage()),
+            StorageFormats.withRealFileKind(table.formatOf(partition)),
             hdfsForUser(owner.get()),
             executors,
             cancellation);

@@ -95,7 +95,7 @@ public final class FileJobBatch {
 
   public ScanSpec scan() {
     return new FileJobScan(table.name(), directory.toString())
-        .toScanSpec(table.columns(), table.parameters());
+        .toScanSpec(table.columns(), table.fileParameters());
   }
 
   public List<Split> splits() {

@@ -51,9 +51,9 @@ final class PartitionFileMerger {
     String avroSchema = table.parameters().get(AvroTableSchema.SCHEMA_LITERAL_KEY);
     this.storageFormat =
         avroSchema == null
-            ? partition.storage()
-            : partition
-                .storage()
+            ? table.formatOf(partition)
+            : table
+                .formatOf(partition)
                 .withTableParameters(Map.of(AvroTableSchema.SCHEMA_LITERAL_KEY, avroSchema));
     this.isBucketed =
         table.buckets().isPresent()
@@ -161,6 +161,6 @@ final class PartitionFileMerger {
   }
 
   private FileConcatenator concatenator() {
-    return FileConcatenator.of(context, table.name(), storageFormat, table.parameters());
+    return FileConcatenator.of(context, table.name(), storageFormat, table.fileParameters());
   }
 }

@@ -34,9 +34,9 @@ record PartitionState(TableSnapshot table, PartitionSnapshot partition, List<Dat
         table.location(),
         table.buckets(),
         partition.location(),
-        partition.storage(),
-        TextFiles.headerLineCount(table.parameters()),
-        TextFiles.footerLineCount(table.parameters()),
+        table.formatOf(partition),
+        TextFiles.headerLineCount(table.fileParameters()),
+        TextFiles.footerLineCount(table.fileParameters()),
         table.parameters().getOrDefault("textinputformat.record.delimiter", ""));
   }
 

@@ -110,7 +110,7 @@ final class SharedDirectories {
 
   /** Returns a table's numbers of header and footer lines and its record delimiter. */
   private static List<Object> textLineSettings(TableSnapshot table) {
-    Map<String, String> parameters = table.parameters();
+    Map<String, String> parameters = table.fileParameters();
     return List.of(
         TextFiles.headerLineCount(parameters),
         TextFiles.footerLineCount(parameters),

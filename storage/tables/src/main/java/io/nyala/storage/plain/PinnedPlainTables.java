@@ -91,7 +91,7 @@ public class PinnedPlainTables implements PinnedTables {
 
   protected void addFiles(
       TableSnapshot table, List<PartitionSnapshot> partitions, TableDigest digest) {
-    digest.addFiles(partitions, files(table, partitions));
+    digest.addFiles(table, partitions, files(table, partitions));
     schemaAtUrl(table).ifPresent(schema -> digest.add("avro schema", schema));
   }
 
@@ -140,9 +140,9 @@ public class PinnedPlainTables implements PinnedTables {
     SplitPlanner.Collector splits = splitPlanner.newScan(table);
     int prunedFileCount = 0;
     for (int i = 0; i < partitions.size(); i++) {
-      PartitionSnapshot partition = withTableAvroSchema(table, partitions.get(i));
+      PartitionSnapshot partition = withTableProperties(table, partitions.get(i));
       if (!files.get(i).isEmpty()) {
-        requireReadable(table, partition.storage());
+        requireReadable(table, partitions.get(i).storage());
       }
       boolean hasReliableBuckets =
           mayUseBucketNames
@@ -172,22 +172,18 @@ public class PinnedPlainTables implements PinnedTables {
   }
 
   /**
-   * Copies the Avro schema from the table's properties or from its URL into the partition's SerDe
-   * properties. Returns the partition unchanged if there is nothing to copy.
+   * Gives a partition the SerDe properties that it inherits, and the Avro schema from the table's
+   * parameters or URL.
    */
-  protected PartitionSnapshot withTableAvroSchema(
+  protected PartitionSnapshot withTableProperties(
       TableSnapshot table, PartitionSnapshot partition) {
-    StorageFormat storage = partition.storage();
+    StorageFormat storage = table.formatOf(partition);
     String schema =
         schemaAtUrl(table).orElse(table.parameters().get(AvroTableSchema.SCHEMA_LITERAL_KEY));
-    if (storage.kind() != StorageFormat.Kind.AVRO
-        || schema == null
-        || schema.equals(storage.serdeProperties().get(AvroTableSchema.SCHEMA_LITERAL_KEY))) {
-      return partition;
-    }
-    Map<String, String> properties = new HashMap<>(storage.serdeProperties());
-    properties.put(AvroTableSchema.SCHEMA_LITERAL_KEY, schema);
-    return partition.withStorage(storage.withSerdeProperties(properties));
+    return partition.withStorage(
+        storage.kind() != StorageFormat.Kind.AVRO || schema == null
+            ? storage
+            : storage.withTableParameters(Map.of(AvroTableSchema.SCHEMA_LITERAL_KEY, schema)));
   }
 
   /**

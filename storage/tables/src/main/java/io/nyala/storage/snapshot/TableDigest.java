@@ -123,12 +123,13 @@ public final class TableDigest {
   }
 
   /** Adds the formats of partitions, and the identity of each of their files. */
-  public void addFiles(List<PartitionSnapshot> partitions, List<List<DataFile>> files) {
+  public void addFiles(
+      TableSnapshot table, List<PartitionSnapshot> partitions, List<List<DataFile>> files) {
     for (int i = 0; i < partitions.size(); i++) {
       PartitionSnapshot partition = partitions.get(i);
       add("partition", partition.name(), partition.location());
       add("format", partition.storage().inputFormat(), partition.storage().serdeLibrary());
-      new TreeMap<>(partition.storage().serdeProperties())
+      new TreeMap<>(table.formatOf(partition).serdeProperties())
           .forEach((key, value) -> add("property", key, value));
       TreeSet<String> lines = new TreeSet<>();
       for (DataFile file : files.get(i)) {

@@ -13,6 +13,7 @@ import io.nyala.storage.spark.SparkReaders;
 import io.nyala.storage.text.TextFiles;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -82,12 +83,14 @@ public final class SplitPlanner {
   /** Collects the splits of one scan. Used by one thread. */
   public final class Collector {
     private final TableSnapshot table;
+    private final Map<String, String> parameters;
     private final List<Split> splits = new ArrayList<>();
     private int fileCount;
     private long bytes;
 
     private Collector(TableSnapshot table) {
       this.table = table;
+      this.parameters = table.fileParameters();
     }
 
     /** Adds a file, in several splits if it is large and its format permits that. */
@@ -99,7 +102,7 @@ public final class SplitPlanner {
             case TEXT, CSV, JSON, SEQUENCE ->
                 SparkReaders.appliesTo(partition.storage(), table.parameters())
                     ? SparkReaders.isSplittable(file.name(), partition.storage())
-                    : TextFiles.isSplittable(file.name(), partition.storage(), table.parameters());
+                    : TextFiles.isSplittable(file.name(), partition.storage(), parameters);
             case UNSUPPORTED -> false;
           };
       add(partition, file, bucket, details, splittable ? splitBytes(file) : Long.MAX_VALUE);
@@ -109,7 +112,7 @@ public final class SplitPlanner {
     public void addIndexedLzoFile(PartitionSnapshot partition, DataFile file, OptionalInt bucket) {
       boolean splittable =
           VirtualColumn.hasLineOffsets(partition.storage().kind())
-              && TextFiles.hasSplittableLines(partition.storage(), table.parameters());
+              && TextFiles.hasSplittableLines(partition.storage(), parameters);
       add(
           partition,
           file,

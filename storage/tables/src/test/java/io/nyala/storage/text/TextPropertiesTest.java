@@ -348,12 +348,19 @@ class TextPropertiesTest {
         .hasMessageContaining("escapeChar");
   }
 
-  /** As in Hive, where they are one set of properties. */
+  /** The coordinator has settled conflicts in the split's format. */
   @Test
-  void parametersOfTheTableComeBeforeThoseOfItsSerde() throws IOException {
+  void parametersOfTheTableCompleteThePropertiesOfASplit() throws IOException {
     Path file = Files.write(directory.resolve("f"), utf8("1;2,3\n"));
     StorageFormat format = FileFormat.TEXTFILE.toStorageFormat(Map.of("field.delim", ","));
     assertThat(values(file, format, DataType.STRING, Map.of("field.delim", ";")))
+        .containsExactly("1;2");
+    assertThat(
+            values(
+                file,
+                FileFormat.TEXTFILE.toStorageFormat(Map.of()),
+                DataType.STRING,
+                Map.of("field.delim", ";")))
         .containsExactly("1");
   }
 }

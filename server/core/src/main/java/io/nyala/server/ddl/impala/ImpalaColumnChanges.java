@@ -138,7 +138,7 @@ record ImpalaColumnChanges(StatementRegistry registry) {
         table.has(FILES) ? scope.snapshot().partitions(table) : List.of();
     List<PartitionSnapshot> positional =
         partitions.stream()
-            .filter(partition -> !matchesByName(partition.storage(), table))
+            .filter(partition -> !matchesByName(table.formatOf(partition), table))
             .toList();
     if (!table.has(FILES) || hasFiles(scope.snapshot(), table, positional)) {
       if (!isLast) {

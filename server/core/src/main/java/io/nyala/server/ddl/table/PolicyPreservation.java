@@ -296,22 +296,22 @@ public final class PolicyPreservation {
           .anyMatch(PolicyPreservation::isLayoutProperty);
     }
     boolean isWholeTable = statement.partition().isEmpty();
-    // Existing partitions keep their own format and SerDe properties. But a table must go on
-    // showing
-    // that they rename members, because checkColumnsByPosition looks only at the table.
-    if (isWholeTable && table.isPartitioned() && !renamesJsonMembers(table)) {
-      return false;
-    }
-    if (change instanceof SetSerdeProperties set) {
-      return changesLayout(
-              isWholeTable ? table.storage().serdeProperties() : Map.of(), set.properties())
-          || namesColumn(table, set.properties().keySet());
+    Map<String, String> assigned =
+        change instanceof SetSerdeProperties set
+            ? set.properties()
+            : change instanceof SetSerde serde ? serde.properties() : Map.of();
+    if (changesLayout(isWholeTable ? table.storage().serdeProperties() : Map.of(), assigned)
+        || namesColumn(table, assigned.keySet())) {
+      return true;
     }
     if (change instanceof UnsetSerdeProperties unset) {
       return unset.keys().stream().anyMatch(PolicyPreservation::isLayoutProperty)
           || namesColumn(table, unset.keys());
     }
-    return change instanceof SetSerde || change instanceof SetFileFormat;
+    // Existing partitions inherit properties, but keep their format. Still, a table must go on
+    // showing that they rename members, because checkColumnsByPosition looks only at the table.
+    return (change instanceof SetSerde || change instanceof SetFileFormat)
+        && (!isWholeTable || !table.isPartitioned() || renamesJsonMembers(table));
   }
 
   private static boolean changesLayout(Map<String, String> current, Map<String, String> assigned) {

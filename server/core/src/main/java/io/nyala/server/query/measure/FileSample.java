@@ -98,7 +98,7 @@ final class FileSample {
           case ORC, PARQUET, RCFILE, UNSUPPORTED -> false;
           case AVRO -> true;
           case TEXT, CSV, JSON, SEQUENCE ->
-              TextFiles.isSplittable(split.path(), split.storage(), probe.table().parameters());
+              TextFiles.isSplittable(split.path(), split.storage(), probe.table().fileParameters());
         };
     if (!canShorten || !split.details().equals(KindDetails.PLAIN)) {
       return split;

@@ -56,11 +56,11 @@ final class PinnedAcidTables extends PinnedPlainTables {
     for (int i = 0; i < partitions.size(); i++) {
       PartitionSnapshot stored = partitions.get(i);
       PartitionSnapshot partition =
-          withTableAvroSchema(
+          withTableProperties(
               table, stored.withStorage(StorageFormats.withRealFileKind(stored.storage())));
       List<TransactionalDataFile> all = files.get(i);
       if (!all.isEmpty()) {
-        requireReadable(table, partition.storage());
+        requireReadable(table, StorageFormats.withRealFileKind(stored.storage()));
       }
       List<TransactionalDataFile> selected =
           scan.buckets().map(buckets -> inBuckets(table, partition, all, buckets)).orElse(all);
