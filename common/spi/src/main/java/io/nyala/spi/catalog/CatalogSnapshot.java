@@ -126,6 +126,11 @@ public interface CatalogSnapshot {
     return Optional.empty();
   }
 
+  /** Returns whether a sampled Parquet file has another name at the position of a column. */
+  default boolean hasMovedColumns(TableSnapshot table) {
+    return false;
+  }
+
   /** Returns a warning for the users who read a table. It names nothing but the table. */
   default Optional<String> readWarning(TableSnapshot table) {
     return Optional.empty();

@@ -173,6 +173,18 @@ public record TableSnapshot(
         : own.withSerdeProperties(all);
   }
 
+  /** Returns whether the table has files that are read by Hive's rules, and not by Spark's. */
+  public boolean isReadByHiveRules() {
+    return has(TableCapability.HIVE_PARTITIONS) && !SparkProperties.hasSparkFiles(this);
+  }
+
+  /** Returns whether Parquet columns are matched by name, although no property asks for that. */
+  public boolean matchesParquetByDefault() {
+    return isReadByHiveRules()
+        && storage.kind() == StorageFormat.Kind.PARQUET
+        && !fileParameters().containsKey("parquet.column.index.access");
+  }
+
   /** Returns a copy with other parameters. They can change which of Hive's kinds the table is. */
   public TableSnapshot withParameters(Map<String, String> changed) {
     return ForeignObjects.classify(withProperties(storage, changed));

@@ -39,6 +39,9 @@ public record ScanSpec(
   /** The table parameter in which the planner gives readers a zone in place of the session's. */
   public static final String ZONE_PARAMETER = "nyala.scan.time.zone";
 
+  /** The table parameter by which the planner makes readers accept Impala's values in text. */
+  public static final String IMPALA_PARAMETER = "nyala.scan.impala";
+
   public ScanSpec {
     fileColumns = List.copyOf(fileColumns);
     outputColumns = List.copyOf(outputColumns);

@@ -236,6 +236,23 @@ class AssessCommandTest {
   }
 
   @Test
+  void catalogShowsParquetTablesThatImpalaReadsDifferently() throws Exception {
+    for (String sql :
+        List.of(
+            "create database c_2",
+            "create table c_2.fine stored as parquet as select array(1) a",
+            "create table c_2.renamed stored as parquet as select 1 a",
+            "alter table c_2.renamed change a b int")) {
+      assertThat(admin.ask(sql).error()).isEmpty();
+    }
+    assertThat(findings("admin", "--catalog", "c_2")).isEmpty();
+    assertThat(findings("admin", "--dialect", "impala", "--catalog", "c_2"))
+        .singleElement()
+        .asString()
+        .contains("c_2.renamed", "by position");
+  }
+
+  @Test
   void comparisonFindsThePlantedDifference() throws Exception {
     write(
         "a.sql",

@@ -4,6 +4,7 @@ import io.nyala.planner.analyzer.query.QueryAnalyzer;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.Field;
+import io.nyala.planner.analyzer.table.ImpalaReading;
 import io.nyala.planner.analyzer.table.SecureScanBuilder;
 import io.nyala.planner.analyzer.table.ViewDefinitions;
 import io.nyala.planner.authorization.AccessTracker;
@@ -12,6 +13,7 @@ import io.nyala.planner.authorization.GrantedAccess;
 import io.nyala.planner.authorization.TableUse;
 import io.nyala.planner.context.MaterializedViewTrust;
 import io.nyala.planner.context.PlannerContext;
+import io.nyala.planner.context.TextSettings;
 import io.nyala.planner.logical.Projection;
 import io.nyala.planner.logical.RexWalk;
 import io.nyala.planner.logical.SecureScan;
@@ -28,6 +30,7 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.session.SqlDialect;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -85,13 +88,25 @@ final class MaterializedViewFinder {
     }
     Set<TableName> scannedTables = new HashSet<>();
     forEachScan(query, scan -> scannedTables.add(scan.table().name()));
+    var trustedViews = trust.trustedViewsOver(scannedTables);
+    if (!trustedViews.isEmpty() && readsTextAsImpala(scannedTables)) {
+      return List.of();
+    }
     // The limit comes last, so that untrusted views cannot displace trusted ones.
-    return trust.trustedViewsOver(scannedTables).stream()
+    return trustedViews.stream()
         .sorted(Comparator.comparing(TableName::toString))
         .flatMap(name -> findTrustedView(name).stream())
         .limit(MAX_CANDIDATES)
         .flatMap(view -> toCandidateIfAllowed(view, query.getCluster()).stream())
         .toList();
+  }
+
+  /** A materialized view holds the values that Hive reads from text files. */
+  private boolean readsTextAsImpala(Set<TableName> tables) {
+    return TextSettings.ofSession(context).dialect() == SqlDialect.IMPALA
+        && tables.stream()
+            .flatMap(name -> context.catalog().table(name).stream())
+            .anyMatch(table -> ImpalaReading.hasTextFiles(context.catalog(), table));
   }
 
   private Optional<TableSnapshot> findTrustedView(TableName name) {

@@ -179,6 +179,7 @@ final class SharedSubtrees {
       key.add(scan.table().name());
       key.add(scan.table().snapshotId());
       key.add(scan.table().parameters().getOrDefault(ScanSpec.ZONE_PARAMETER, ""));
+      key.add(scan.table().parameters().getOrDefault(ScanSpec.IMPALA_PARAMETER, ""));
       key.add(scan.columnPositions());
       key.add(scan.nestedPartsToRead());
       key.add(scan.conditions());

@@ -52,7 +52,12 @@ final class DelimitedLineFormat implements LineFormat {
                 new TimestampFormats(Map.of()))
             : TextLayout.of(storage);
     this.csvSplitter = csv ? new CsvLineSplitter(storage) : null;
-    this.parser = new TextColumnParser(layout, zone);
+    this.parser =
+        new TextColumnParser(
+            layout,
+            zone,
+            "true".equals(scan.tableParameters().get(ScanSpec.IMPALA_PARAMETER))
+                && layout.fieldDelimiter() == null);
     this.fieldCount = scan.fileColumns().size();
   }
 

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class TextColumnParser {
   private final TextLayout layout;
   private final ZoneId zone;
+  private final boolean isImpala;
   private final InstantText instantParser = new InstantText();
   private final HiveDecimalWritable reusedHiveDecimal = new HiveDecimalWritable();
   private final Int128 plainDecimal = new Int128();
@@ -46,6 +47,15 @@ public final class TextColumnParser {
    * @param zone time zone for TIMESTAMPLOCALTZ values that do not specify a zone
    */
   public TextColumnParser(TextLayout layout, ZoneId zone) {
+    this(layout, zone, false);
+  }
+
+  /**
+   * Creates a parser that can also accept Impala's values: white space around numbers, booleans and
+   * times, and a date as a timestamp.
+   */
+  TextColumnParser(TextLayout layout, ZoneId zone, boolean isImpala) {
+    this.isImpala = isImpala;
     this.layout = layout;
     this.zone = zone;
   }
@@ -56,7 +66,29 @@ public final class TextColumnParser {
    * @param lengths lengths of the fields; -1 where the line does not have the field
    */
   public Vector parse(DataType type, byte[] data, int[] starts, int[] lengths, int size) {
-    return parse(type, data, starts, lengths, size, 1);
+    if (!isImpala || type.isCharacter() || type.isNested() || type.equals(DataType.BINARY)) {
+      return parse(type, data, starts, lengths, size, 1);
+    }
+    boolean[] nulls = findNulls(data, starts, lengths, size);
+    int[] from = new int[size];
+    int[] count = new int[size];
+    for (int i = 0; i < size; i++) {
+      int start = starts[i];
+      int end = nulls[i] ? start - 1 : start + lengths[i];
+      while (start < end && isSpace(data[start])) {
+        start++;
+      }
+      while (start < end && isSpace(data[end - 1])) {
+        end--;
+      }
+      from[i] = start;
+      count[i] = end - start;
+    }
+    return parse(type, data, from, count, size, 1);
+  }
+
+  private static boolean isSpace(byte value) {
+    return value == ' ' || (value >= '\t' && value <= '\r');
   }
 
   /**
@@ -332,12 +364,16 @@ public final class TextColumnParser {
       byte[] data, int[] starts, int[] lengths, int size, boolean[] nulls) {
     long[] seconds = new long[size];
     int[] nanos = new int[size];
+    int[] midnight = new int[1];
     TextDateTimeParser times = new TextDateTimeParser();
     for (int i = 0; i < size; i++) {
       if (!nulls[i]) {
         long value = parseWithTimestampFormats(data, starts[i], lengths[i], nanos, i);
         if (value == TextDateTimeParser.INVALID) {
           value = times.parseTimestamp(data, starts[i], lengths[i], nanos, i);
+        }
+        if (value == TextDateTimeParser.INVALID && isImpala && lengths[i] == 10) {
+          value = times.parseAsUtc(data, starts[i], 10, midnight);
         }
         nulls[i] = value == TextDateTimeParser.INVALID;
         seconds[i] = nulls[i] ? 0 : value;

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,7 @@ public final class CachedTable {
   private @Nullable List<PartitionId> definedPartitions;
 
   private volatile long statisticsBytes;
+  private volatile Optional<Boolean> hasMovedColumns = Optional.empty();
 
   private @Nullable InsertRules insertRules;
   private long insertRulesLoadedNanos;
@@ -266,6 +268,13 @@ public final class CachedTable {
       catalog.resize(this);
     }
     return partitions;
+  }
+
+  /** Returns the first answer of {@code sample}, or false while it has none. */
+  public boolean hasMovedColumns(Supplier<Optional<Boolean>> sample) {
+    Optional<Boolean> answer = hasMovedColumns.or(sample);
+    hasMovedColumns = answer;
+    return answer.orElse(false);
   }
 
   public synchronized boolean hasLoadedPartitions() {

@@ -51,6 +51,11 @@ public class PinnedPlainTables implements PinnedTables {
   }
 
   @Override
+  public void requireReadable(TableSnapshot table) {
+    JsonSerde.requireKnownProperties(table.storage());
+  }
+
+  @Override
   public Optional<String> readWarning(TableSnapshot table) {
     return AvroTableSchema.effectiveSchemaUrl(
             StorageFormats.withRealFileKind(table.storage()), table.parameters())

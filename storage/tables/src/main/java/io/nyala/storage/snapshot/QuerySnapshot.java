@@ -23,7 +23,6 @@ import io.nyala.spi.security.UserIdentity;
 import io.nyala.storage.acid.TransactionalDataFile;
 import io.nyala.storage.commit.log.FormatChange;
 import io.nyala.storage.commit.log.PendingCommits;
-import io.nyala.storage.jsonserde.JsonSerde;
 import io.nyala.storage.metastore.CachedTable;
 import io.nyala.storage.metastore.ReaderTransactions;
 import io.nyala.storage.metastore.VisibleWrites;
@@ -263,7 +262,6 @@ public final class QuerySnapshot implements CatalogSnapshot {
   @Override
   public void requireReadable(TableSnapshot table) {
     pinnedTable(table).requireReadable();
-    JsonSerde.requireKnownProperties(table.storage());
     pinnedKindOf(table).requireReadable(table);
   }
 
@@ -283,6 +281,11 @@ public final class QuerySnapshot implements CatalogSnapshot {
   @Override
   public ColumnHistory columnHistory(TableSnapshot table) {
     return pinnedKindOf(table).columnHistory(table);
+  }
+
+  @Override
+  public boolean hasMovedColumns(TableSnapshot table) {
+    return pinnedTable(table).hasMovedColumns(() -> MovedColumns.find(this, catalog, table));
   }
 
   @Override

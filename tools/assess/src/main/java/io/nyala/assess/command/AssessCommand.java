@@ -168,7 +168,7 @@ final class AssessCommand implements Callable<Integer> {
       }
       if (catalog != null) {
         new CatalogAssessor(login::connect, loadsFunctions, report, this::showProgress)
-            .assess(catalog);
+            .assess(catalog, Optional.ofNullable(dialect));
       }
     } catch (SQLException | CommandException e) {
       throw new CommandException(report.secrets().hide(String.valueOf(e.getMessage())), e);

@@ -7,6 +7,7 @@ import io.nyala.assess.report.Problem;
 import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.Printable;
 import io.nyala.cli.client.QuotedSql;
+import io.nyala.spi.session.SqlDialect;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -58,8 +59,13 @@ public final class CatalogAssessor {
     this.progress = progress;
   }
 
-  /** Assesses some databases, or all visible ones if the list is empty. */
-  public void assess(List<String> chosen) throws IOException, SQLException, InterruptedException {
+  /**
+   * Assesses some databases, or all visible ones if the list is empty.
+   *
+   * @param dialect the dialect in which tables are read; empty for the user's default
+   */
+  public void assess(List<String> chosen, Optional<SqlDialect> dialect)
+      throws IOException, SQLException, InterruptedException {
     ExecutorService threads = Executors.newFixedThreadPool(SESSIONS);
     try (Connection listing = server.connect(Map.of())) {
       while (rehearsals.size() < SESSIONS) {
@@ -67,6 +73,11 @@ public final class CatalogAssessor {
         rehearsals.add(rehearsal);
         // A site's strict mode refuses a query of all partitions.
         rehearsal.rehearse("SET hive.mapred.mode=nonstrict");
+        dialect.ifPresent(
+            one ->
+                rehearsal.rehearse(
+                    "SET " + SqlDialect.SETTING + "=" + one.name().toLowerCase(Locale.ROOT)));
+        rehearsal.rehearse("SET expand_complex_types=true");
       }
       List<String> databases = databases(listing, chosen);
       List<String> functions =

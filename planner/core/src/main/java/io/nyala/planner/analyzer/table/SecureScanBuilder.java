@@ -71,10 +71,17 @@ public final class SecureScanBuilder {
     Set<String> readByPolicy = firstPassUse.map(TableUse::columnsReadByPolicy).orElse(Set.of());
     Set<String> scannedNames = Sets.union(output, readByPolicy);
     List<Integer> positions = columnPositions(scannable, scannedNames);
-    TableSnapshot scanned = PolicyTimeZone.forScan(analysisContext, table, readByPolicy);
+    boolean hasPolicy = policy.rowFilter().isPresent() || !policy.masks().isEmpty();
+    ImpalaReading impala =
+        new ImpalaReading(
+            analysisContext,
+            table,
+            firstPassUse.map(TableUse::referencedColumns).orElse(Set.of()),
+            hasPolicy);
+    impala.warn(use);
+    TableSnapshot scanned = PolicyTimeZone.forScan(analysisContext, impala.forScan(), readByPolicy);
     RawTableScan scan = RawTableScan.create(analysisContext.cluster(), scanned, positions);
     TableUse policyReads = TableUse.forPolicyReads(table.name());
-    boolean hasPolicy = policy.rowFilter().isPresent() || !policy.masks().isEmpty();
     List<Field> stored =
         hasPolicy ? unmaskedFields(table, scannable, positions, policyReads) : List.of();
     PolicyExpressions expressions =
@@ -100,7 +107,8 @@ public final class SecureScanBuilder {
             decision,
             policy.rowFilter().isPresent(),
             maskedColumns);
-    return new AnalyzedQuery(secureScan, outputFields(table, scannable, output));
+    return new AnalyzedQuery(
+        impala.withNullKeys(secureScan), outputFields(table, scannable, output));
   }
 
   /**

@@ -28,6 +28,7 @@ import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.TagPolicies;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.metastore.ConstraintTransfer;
 import io.nyala.storage.metastore.MetastoreCatalog;
@@ -224,7 +225,27 @@ public final class ColumnChanges {
       }
       return compilePartitionColumnEdit(context, table, partition, edit);
     }
-    return compileSetColumns(context, table, edit.apply(table.columns()), cascade, single);
+    List<Column> columns = edit.apply(table.columns());
+    if (context.session().settings().dialect() == SqlDialect.IMPALA
+        && table.matchesParquetByDefault()) {
+      requireSameNames(table, columns);
+    }
+    return compileSetColumns(context, table, columns, cascade, single);
+  }
+
+  /** Impala matches Parquet columns by position, so its scripts expect renames to keep values. */
+  private static void requireSameNames(TableSnapshot table, List<Column> columns) {
+    for (int i = 0; i < Math.min(columns.size(), table.columns().size()); i++) {
+      if (TableClauses.findColumn(table.columns(), columns.get(i).name()).isEmpty()) {
+        throw new NyalaException(
+            ErrorCode.NOT_SUPPORTED,
+            "The column "
+                + columns.get(i).name()
+                + " would be NULL in the existing files of "
+                + table.name()
+                + ", because Parquet columns are matched by name. First set the table property parquet.column.index.access to true to match by position, or to false to accept that");
+      }
+    }
   }
 
   /**

@@ -1,0 +1,209 @@
+package io.nyala.inprocess.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nyala.inprocess.secrecy.LocalServer;
+import io.nyala.inprocess.secrecy.StatementOutcome;
+import io.nyala.planner.testing.TestAccessControl;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The dialect impala reads tables as Impala does, but changes nothing that a policy hides. */
+final class ImpalaTablesTest {
+  private static final String IMPALA = "set nyala.sql.dialect=impala";
+
+  @TempDir private static Path directory;
+  private static LocalServer server;
+  private static AdminSession hive;
+  private static AdminSession impala;
+
+  @BeforeAll
+  static void start() throws Exception {
+    server = LocalServer.withLocks(directory);
+    hive = new AdminSession(server);
+    impala = new AdminSession(server);
+    Path files = Files.createDirectory(directory.resolve("spaced"));
+    Files.writeString(
+        files.resolve("lines"),
+        "1, 25, true,2024-01-05, a\n2,7,false,2024-01-05 10:00:00,b\n3,2 5,\t,2024-02-31,\\N\n");
+    for (String name : List.of("spaced", "planted")) {
+      hive.run(
+          "create external table %s (id int, n int, b boolean, ts timestamp, s string) row format delimited fields terminated by ',' location '%s'"
+              .formatted(name, files.toUri()));
+    }
+    hive.run(
+        "alter table planted set tblproperties ('nyala.scan.impala' = 'true')",
+        "create table keyed (id int) partitioned by (p string) stored as parquet",
+        "insert into keyed values (1, 'a'), (2, null), (3, 'b')");
+    impala.run(
+        IMPALA,
+        "create view small as select id from spaced where n < 30",
+        "create view known as select id from keyed where coalesce(p, 'a') = 'a'");
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      ignoreLeadingAndTrailingWhitespace = true,
+      textBlock =
+          """
+      select count(p) from keyed                                | [[3]]       | [[2]]
+      select id from keyed where coalesce(p, 'none') = 'none'   | []          | [[2]]
+      select id from keyed where p <> 'a' order by id           | [[2], [3]]  | [[3]]
+      select id from keyed where p is null                      | [[2]]       | [[2]]
+      select min(p) from keyed where id = 2 | [[__HIVE_DEFAULT_PARTITION__]]  | [[null]]
+      select n, b, year(ts) from spaced where id = 1 | [[null, null, null]]   | [[25, true, 2024]]
+      select n, b, year(ts) from spaced where id = 3 | [[null, null, null]]   | [[null, null, null]]
+      select length(s) from spaced where id = 1                 | [[2]]       | [[2]]
+      select count(n) from planted                              | [[1]]       | [[2]]
+      select count(*) from small                                | [[1]]       | [[1]]
+      select count(*) from (select id from spaced where n < 30 union all select id from small) u | [[2]] | [[3]]
+      """)
+  void theDialectDecides(String query, String inHive, String inImpala) {
+    for (int run = 0; run < 2; run++) {
+      assertThat(hive.rows(query)).isEqualTo(inHive);
+      assertThat(impala.rows(query)).isEqualTo(inImpala);
+    }
+  }
+
+  @Test
+  void conditionsStillPrune() {
+    assertThat(impala.rows("explain select id from keyed where p = 'a'"))
+        .contains("partitions 1/3");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"string", "varchar(30)", "char(30)"})
+  void aNewDefaultPartitionOutdatesPlansAndCanBeChanged(String type) {
+    String name = "changed_" + type.substring(0, 4);
+    impala.run(
+        "create transactional table %s (id int) partitioned by (p %s) stored as orc"
+            .formatted(name, type),
+        "insert into " + name + " values (1, 'a')");
+    String query = "select sum(id), count(p) from " + name;
+    assertThat(impala.rows(query)).isEqualTo("[[1, 1]]");
+    impala.run("insert into " + name + " values (2, null)");
+    assertThat(impala.rows(query)).isEqualTo("[[3, 1]]");
+    impala.run(
+        "delete from " + name + " where p <> 'a'",
+        "update " + name + " set id = 10 where p is null");
+    assertThat(impala.rows(query)).isEqualTo("[[11, 1]]");
+  }
+
+  @Test
+  void storedResultsAreThoseOfHive() {
+    impala.run(
+        "compute stats spaced",
+        "create materialized view counted stored as orc as select id, count(n) c from spaced group by id",
+        "alter materialized view counted rebuild");
+    assertThat(hive.rows("describe formatted spaced n")).containsPattern("max\\s*, 7\\b");
+    assertThat(impala.rows("select sum(c) from counted")).isEqualTo("[[1]]");
+    String query = "select id, count(n) from spaced group by id order by id";
+    assertThat(hive.rows("explain " + query)).contains("counted");
+    assertThat(hive.rows(query)).isEqualTo("[[1, 0], [2, 1], [3, 0]]");
+    assertThat(impala.rows(query)).isEqualTo("[[1, 1], [2, 1], [3, 0]]");
+    hive.run("drop materialized view counted");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+      spaced  |   | n < 30                                    | select id, n from spaced | [[2, 7]]        | true
+      planted |   | n < 30                                    | select id from planted   | [[2]]           | true
+      spaced  |   | id = 1 and ts is null                     | select id from spaced    | [[1]]           | true
+      spaced  | s | if(b, s, 'x')                             | select s from spaced where id = 1 | [[x]]  | true
+      keyed   |   | coalesce(p, 'a') = 'a'                    | select id, p from keyed  | [[1, a]]        | true
+      keyed   |   | id in (select id from spaced where n < 30) | select id from keyed    | [[2]]           | false
+      keyed   |   | id in (select id from small)              | select id from keyed     | [[2]]           | false
+      keyed   |   | id in (select id from known)              | select id from keyed     | [[1]]           | false
+      small   |   | id > 0                                    | select id from small     | [[2]]           | true
+      spaced  |   | b is not null                             | select id from small     | [[2]]           | true
+      """)
+  void policiesHideTheSameInBothDialects(
+      String table, String masked, String policy, String query, String rows, boolean warns) {
+    TestAccessControl policies =
+        new TestAccessControl()
+            .allow("ann", "default/spaced")
+            .allow("ann", "default/planted")
+            .allow("ann", "default/keyed")
+            .allow("ann", "default/small")
+            .editedBy(TestAccessControl.ADMIN);
+    if (masked == null) {
+      policies.rowFilter("ann", "default." + table, policy);
+    } else {
+      policies.mask("ann", "default." + table, masked, policy);
+    }
+    LocalServer.Client ann = server.client("ann", policies);
+    assertThat(ann.ask(query).text()).isEqualTo(rows);
+    assertThat(ann.ask(IMPALA).error()).isEmpty();
+    for (int run = 0; run < 2; run++) {
+      StatementOutcome outcome = ann.ask(query);
+      assertThat(outcome.text()).isEqualTo(rows);
+      assertThat(outcome.log().toString().contains("as in Hive")).isEqualTo(warns);
+    }
+    assertThat(ann.ask("create temporary table copied stored as orc as " + query).error())
+        .isEmpty();
+    assertThat(ann.ask("select * from copied").text()).isEqualTo(rows);
+  }
+
+  @Test
+  void aNewFilterOutdatesPlansAndViewsHideTheSame() {
+    TestAccessControl policies =
+        new TestAccessControl()
+            .allow("bob", "default/spaced")
+            .allow("eve", "default/small")
+            .allow("eve", "default/known");
+    LocalServer.Client bob = server.client("bob", policies);
+    LocalServer.Client eve = server.client("eve", policies);
+    assertThat(bob.ask(IMPALA).error() + eve.ask(IMPALA).error()).isEmpty();
+    assertThat(bob.ask("select sum(n) from spaced").text()).isEqualTo("[[32]]");
+    policies.rowFilter("bob", "default.spaced", "n < 30").changed();
+    assertThat(bob.ask("select sum(n) from spaced").text()).isEqualTo("[[7]]");
+    assertThat(eve.ask("select id from small").text()).isEqualTo("[[2]]");
+    assertThat(eve.ask("select id from known").text()).isEqualTo("[[1]]");
+  }
+
+  @Test
+  void parquetColumnsKeepTheirNamesWithAWarning() {
+    hive.run(
+        "create table renamed stored as parquet as select 1 id, 10 amount",
+        "alter table renamed change amount total int");
+    String query = "select total from renamed";
+    assertThat(hive.ask(query).log().toString()).doesNotContain("by position");
+    assertThat(impala.ask("select id from keyed").log().toString()).doesNotContain("by position");
+    assertThat(impala.ask(query).log().toString()).contains("by position");
+    assertThat(impala.rows(query)).isEqualTo("[[null]]");
+
+    LocalServer.Client ann =
+        server.client("ann", new TestAccessControl().allow("ann", "default/renamed/total"));
+    assertThat(ann.ask(IMPALA).error()).isEmpty();
+    assertThat(ann.ask(query).text()).isEqualTo("[[null]]");
+    assertThat(ann.ask(query).log().toString()).doesNotContain("by position");
+
+    for (String change : List.of("change id k int", "replace columns (k int, total int)")) {
+      assertThat(impala.error("alter table renamed " + change))
+          .contains("parquet.column.index.access");
+    }
+    impala.run(
+        "alter table renamed set tblproperties ('parquet.column.index.access' = 'true')",
+        "alter table renamed change id k int");
+    assertThat(impala.rows("select k, total from renamed")).isEqualTo("[[1, 10]]");
+    assertThat(impala.ask(query).log().toString()).doesNotContain("by position");
+  }
+}
