@@ -88,6 +88,17 @@ class JsonSerdesTest extends FormatFixture {
   }
 
   @Test
+  void propertiesOfHiveAndOfAnEarlierSerdeAreAccepted() throws IOException {
+    run(
+        "create table t (a string) row format serde 'org.apache.hadoop.hive.serde2.OpenCSVSerde' with serdeproperties ('separatorChar' = ';')");
+    run(
+        "alter table t set serde 'org.openx.data.jsonserde.JsonSerDe' with serdeproperties ('skip.header.line.count' = '1')");
+    run("insert into t values ('x')");
+    assertThat(Files.readAllLines(filesIn(server.location("t")).get(0))).hasSize(2);
+    assertThat(run("select a from t")).isEqualTo("[[x]]");
+  }
+
+  @Test
   void unknownPropertiesAreRefused() {
     String unknown = " serdeproperties ('strip.outer.array'='true')";
     run("create table t (a int)" + OPENX);

@@ -7,8 +7,8 @@ import io.nyala.storage.format.SerdeClasses;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** The JSON SerDes of third parties that Nyala implements, and their properties. */
 public enum JsonSerde {
@@ -20,22 +20,6 @@ public enum JsonSerde {
   CLOUDERA(""),
   CONTRIB("rename_columns"),
   PROOFPOINT("errors.ignore");
-
-  /** Properties that the reader of lines follows, or that tools set for every SerDe. */
-  private static final Set<String> COMMON_PROPERTIES =
-      Set.of(
-          "serialization.format",
-          "serialization.encoding",
-          "serialization.null.format",
-          "field.delim",
-          "line.delim",
-          "collection.delim",
-          "colelction.delim",
-          "mapkey.delim",
-          "escape.delim",
-          "path",
-          "timestamp.formats",
-          "textinputformat.record.delimiter");
 
   private final String ownProperties;
 
@@ -61,15 +45,18 @@ public enum JsonSerde {
    * properties, and to ignore such a property would change the rows.
    *
    * @param format a format that is not merged with the table properties
+   * @param isOfHive tests for the properties that the reader of lines follows, or that another
+   *     SerDe may have left behind
    * @throws NyalaException NOT_SUPPORTED for an unknown property or an invalid path
    */
-  public static void requireKnownProperties(StorageFormat format) {
+  public static void requireKnownProperties(StorageFormat format, Predicate<String> isOfHive) {
     Optional<JsonSerde> serde = of(format);
     if (serde.isEmpty()) {
       return;
     }
     for (Map.Entry<String, String> property : new TreeMap<>(format.serdeProperties()).entrySet()) {
-      if (!serde.get().knows(property.getKey(), property.getValue())) {
+      if (!isOfHive.test(property.getKey())
+          && !serde.get().knows(property.getKey(), property.getValue())) {
         String known = serde.get().ownProperties;
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
@@ -85,7 +72,7 @@ public enum JsonSerde {
   }
 
   private boolean knows(String key, String value) {
-    return COMMON_PROPERTIES.contains(key)
+    return StorageFormat.isPathKey(key)
         || List.of(ownProperties.split(", ")).contains(key)
         || (this == OPENX && key.startsWith(JsonColumnMapping.MAPPING_PREFIX))
         || (this == CONTRIB && value.startsWith("$"));

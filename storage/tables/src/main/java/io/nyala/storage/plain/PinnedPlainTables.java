@@ -12,6 +12,7 @@ import io.nyala.spi.source.KindDetails;
 import io.nyala.storage.avro.schema.AvroTableSchema;
 import io.nyala.storage.jsonserde.JsonSerde;
 import io.nyala.storage.lzo.LzoIndexFiles;
+import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.partition.DataFile;
@@ -52,7 +53,7 @@ public class PinnedPlainTables implements PinnedTables {
 
   @Override
   public void requireReadable(TableSnapshot table) {
-    JsonSerde.requireKnownProperties(table.storage());
+    JsonSerde.requireKnownProperties(table.storage(), HiveProperty::isKnown);
   }
 
   @Override
@@ -215,7 +216,7 @@ public class PinnedPlainTables implements PinnedTables {
 
   /** Throws NOT_SUPPORTED if files of a table cannot be read in a format. */
   public static void requireReadable(TableSnapshot table, StorageFormat storage) {
-    JsonSerde.requireKnownProperties(storage);
+    JsonSerde.requireKnownProperties(storage, HiveProperty::isKnown);
     if (storage.kind() == StorageFormat.Kind.UNSUPPORTED
         || table.has(TableCapability.ROW_CHANGES) && storage.kind() != StorageFormat.Kind.ORC) {
       throw new NyalaException(

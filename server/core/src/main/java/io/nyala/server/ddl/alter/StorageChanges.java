@@ -208,7 +208,7 @@ record StorageChanges(Catalog catalog, TableEditor editor, TableChangeCompiler c
   private static void requireSupportedProperties(
       TableSnapshot table, StorageFormat format, Map<String, String> properties) {
     HiveProperty.requireSupported(table.name(), properties);
-    JsonSerde.requireKnownProperties(format.withTableParameters(properties));
+    JsonSerde.requireKnownProperties(format.withTableParameters(properties), HiveProperty::isKnown);
     TextFiles.requireSupportedProperties(
         format.withTableParameters(properties).withTableParameters(table.parameters()));
   }

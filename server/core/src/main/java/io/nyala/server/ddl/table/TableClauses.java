@@ -14,6 +14,7 @@ import io.nyala.storage.format.FileFormat;
 import io.nyala.storage.format.FormatClasses;
 import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.jsonserde.JsonSerde;
+import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.text.TextFiles;
 import java.util.ArrayList;
@@ -77,7 +78,7 @@ public final class TableClauses {
                   + files
                   + " without a SerDe");
     }
-    JsonSerde.requireKnownProperties(format);
+    JsonSerde.requireKnownProperties(format, HiveProperty::isKnown);
     return format;
   }
 

@@ -311,6 +311,10 @@ public record HiveProperty(
         .or(() -> ALL.stream().filter(property -> property.matchesPrefix(name)).findFirst());
   }
 
+  public static boolean isKnown(String name) {
+    return find(name).isPresent();
+  }
+
   /**
    * Returns whether a property is an ORC or Parquet setting that Nyala honours and that affects
    * only the writing of new files.
