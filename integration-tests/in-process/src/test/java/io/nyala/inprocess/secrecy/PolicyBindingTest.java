@@ -86,7 +86,7 @@ final class PolicyBindingTest {
         filter("default/owned", filterItem("{OWNER}", ""), filterItem("{USER}", "id = 1")),
         denial("default/blind/ssn", "{OWNER}"),
         mask(
-            "default/masked,masked_view,masked_ice,masked_parts,masked_json,masked_json_parts,masked_parquet,masked_empty,masked_avro,masked_url/ssn",
+            "default/masked,masked_view,masked_ice,masked_parts,masked_json,masked_lines,masked_json_parts,masked_parquet,masked_empty,masked_avro,masked_url/ssn",
             maskItem("bob", "MASK_NULL")),
         filter("default/filtered,filtered_ice,filtered_view", filterItem("bob", "id = 1")),
         filter("default/filtered_avro", filterItem("bob", "length(name) < 2")),
@@ -118,6 +118,7 @@ final class PolicyBindingTest {
     create("filtered_ice", "stored by iceberg");
     run(
         "create external table masked_json_parts (id int, ssn string) partitioned by (p int) row format serde 'org.openx.data.jsonserde.JsonSerDe' with serdeproperties ('mapping.ssn' = 'number')",
+        "create table masked_lines (id int, ssn string, note string) stored as jsonfile",
         "insert into masked_json_parts partition (p = 2) values (1, 'x')");
     for (String table : List.of("masked_parts", "filtered_parts", "open_parts")) {
       run("create external table " + table + " (id int, ssn string) partitioned by (p int)");
@@ -215,6 +216,7 @@ final class PolicyBindingTest {
         "alter table masked_json add columns (`number` string)",
         "alter table masked_json_parts unset serdeproperties ('mapping.ssn')",
         "alter table masked_json_parts set fileformat textfile",
+        "alter table masked_lines drop column id",
         "alter table masked set serdeproperties ('mapping.id' = 'ssn')",
         "alter table masked set tblproperties ('paths' = 'ssn, id')",
         "alter table masked set serdeproperties ('id' = '$.ssn')",

@@ -15,13 +15,10 @@ final class JsonCursor {
   int position;
   int end;
 
-  /**
-   * Whether the value that was skipped last cannot be used as it is written: a string with escape
-   * sequences, or an object or array with white space between its tokens.
-   */
+  /** Whether the string that was skipped last has escape sequences. */
   boolean needsRewriting;
 
-  /** Holds the result of {@link #unescape} or {@link #removeWhitespace} until the next call. */
+  /** Holds the result of {@link #unescape} until the next call. */
   private final BytesBuilder rewritten = new BytesBuilder();
 
   /** The positions of values that the cursor has skipped. */
@@ -160,7 +157,6 @@ final class JsonCursor {
   private void skipObjectOrArray() {
     byte[] bytes = data;
     int depth = 0;
-    boolean hasWhitespace = false;
     for (int at = position; at < end; ) {
       byte b = bytes[at++];
       if (b == '"') {
@@ -169,10 +165,7 @@ final class JsonCursor {
         depth++;
       } else if ((b | 0x20) == '}' && --depth == 0) {
         position = at;
-        needsRewriting = hasWhitespace;
         return;
-      } else {
-        hasWhitespace |= b <= ' ';
       }
     }
     position = end;
@@ -195,24 +188,6 @@ final class JsonCursor {
         || b == '-'
         || b == '+'
         || b == '.';
-  }
-
-  /** Replaces the text of an object or array by a copy without white space between tokens. */
-  void removeWhitespace(ByteRange text) {
-    rewritten.reset();
-    int to = text.start + text.length;
-    int from = text.start;
-    int at = from;
-    while (at < to) {
-      int next = JsonTokens.skipWhitespace(data, at, to);
-      if (next > at) {
-        rewritten.append(data, from, at - from);
-        from = next;
-      }
-      at = data[next] == '"' ? stringEnd(next + 1) : next + 1;
-    }
-    rewritten.append(data, from, to - from);
-    text.set(rewritten.array(), 0, rewritten.size());
   }
 
   /** Replaces the content of a JSON string by a copy whose escape sequences are decoded. */

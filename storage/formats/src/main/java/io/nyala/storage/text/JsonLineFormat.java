@@ -1,6 +1,7 @@
 package io.nyala.storage.text;
 
 import io.nyala.semantics.vector.FlatVectorBuilder;
+import io.nyala.spi.catalog.Column;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.vector.Vector;
 import io.nyala.storage.format.ByteOutputBuffer;
@@ -28,16 +29,24 @@ final class JsonLineFormat implements LineFormat {
   /**
    * Creates the format.
    *
+   * @param fileColumns the columns that members such as {@code _col0} stand for
    * @param isStrict whether a line is malformed if text follows its object, or if a column's type
    *     cannot hold its value
    */
-  JsonLineFormat(List<ScanColumn> columns, Map<String, String> properties, boolean isStrict) {
+  JsonLineFormat(
+      List<ScanColumn> columns,
+      List<Column> fileColumns,
+      Map<String, String> properties,
+      boolean isStrict) {
     this.isStrict = isStrict;
     this.targets =
         columns.stream()
             .map(column -> new JsonValueParser.Target(column.type()))
             .toArray(JsonValueParser.Target[]::new);
-    this.memberFinder = new JsonMemberFinder(columns.stream().map(ScanColumn::name).toList());
+    this.memberFinder =
+        new JsonMemberFinder(
+            columns.stream().map(ScanColumn::name).toList(),
+            fileColumns.stream().map(Column::name).toList());
     this.valueParser =
         new JsonValueParser(
             cursor,
@@ -74,7 +83,7 @@ final class JsonLineFormat implements LineFormat {
   static LineFormat ofThirdParty(
       List<ScanColumn> columns, JsonColumnMapping members, Map<String, String> properties) {
     JsonLineRewriter rewriter = new JsonLineRewriter(members, columns);
-    JsonLineFormat plain = new JsonLineFormat(columns, properties, false);
+    JsonLineFormat plain = new JsonLineFormat(columns, List.of(), properties, false);
     return (data, starts, ends, lines) -> {
       FlatVectorBuilder[] builders = plain.createBuilders(lines);
       for (int line = 0; line < lines; line++) {

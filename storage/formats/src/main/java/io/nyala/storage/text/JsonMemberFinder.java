@@ -4,9 +4,11 @@ import io.nyala.semantics.json.JsonNames;
 import io.nyala.semantics.value.ByteRange;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Finds the requested members of JSON objects by name, regardless of case. If a name occurs several
@@ -32,9 +34,22 @@ final class JsonMemberFinder {
   /** At 0, the number of the name that came first. At n + 1, that of the name after name n. */
   private int[] successors = new int[17];
 
-  JsonMemberFinder(List<String> requestedNames) {
+  /**
+   * Creates a finder.
+   *
+   * @param allNames all columns or fields in their order. As in Hive, the member {@code _col0} is
+   *     the first of them, unless one of them has that name
+   */
+  JsonMemberFinder(List<String> requestedNames, List<String> allNames) {
     for (int i = 0; i < requestedNames.size(); i++) {
       requestedIndexByName.put(requestedNames.get(i).toLowerCase(Locale.ROOT), i);
+    }
+    Set<String> taken = new HashSet<>(allNames);
+    for (int i = 0; i < allNames.size(); i++) {
+      Integer index = requestedIndexByName.get(allNames.get(i).toLowerCase(Locale.ROOT));
+      if (index != null && !taken.contains("_col" + i)) {
+        requestedIndexByName.put("_col" + i, index);
+      }
     }
     values = new JsonCursor.ValueRanges(requestedNames.size());
   }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.core.Base64Variants;
 import com.fasterxml.jackson.core.io.NumberInput;
 import io.nyala.semantics.json.JsonNames;
+import io.nyala.semantics.json.JsonNormalizer;
 import io.nyala.semantics.json.JsonTokens;
 import io.nyala.semantics.value.ByteRange;
 import io.nyala.semantics.value.Int128;
@@ -21,6 +22,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.apache.hadoop.hive.serde2.io.HiveDecimalWritable;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,7 @@ final class JsonValueParser {
   private final boolean isStrict;
   private final ValueRanges element = new ValueRanges(1);
   private final ByteRange range = new ByteRange();
+  private final JsonNormalizer normalizer = new JsonNormalizer();
   private final boolean[] isInvalid = new boolean[1];
   private final HiveDecimalWritable reusedHiveDecimal = new HiveDecimalWritable();
   private final Decimal128Converter decimalConverter = new Decimal128Converter();
@@ -84,10 +87,11 @@ final class JsonValueParser {
       this.type = type;
       this.kind = type.kind();
       this.children = type.children().stream().map(Target::new).toArray(Target[]::new);
-      this.fields =
+      List<String> names =
           type instanceof StructType struct
-              ? new JsonMemberFinder(struct.fields().stream().map(StructType.Field::name).toList())
+              ? struct.fields().stream().map(StructType.Field::name).toList()
               : null;
+      this.fields = names == null ? null : new JsonMemberFinder(names, names);
       this.keys = kind == TypeKind.MAP ? new JsonNames() : null;
     }
 
@@ -145,8 +149,8 @@ final class JsonValueParser {
   }
 
   /**
-   * Makes a value the current value. An object or array is read as a string: its JSON text without
-   * white space between tokens.
+   * Makes a value the current value. An object or array is read as a string: its JSON text as Hive
+   * prints it.
    */
   private void readScalar(int from, int to, boolean needsRewriting, Target target) {
     byte first = cursor.data[from];
@@ -160,12 +164,13 @@ final class JsonValueParser {
     text = cursor.data;
     start = first == '"' ? from + 1 : from;
     length = first == '"' ? to - from - 2 : to - from;
-    if (needsRewriting && isCurrentValueQuoted) {
+    if (isContainer || (needsRewriting && isCurrentValueQuoted)) {
       range.set(text, start, length);
-      if (isContainer) {
-        cursor.removeWhitespace(range);
-      } else {
+      if (!isContainer) {
         cursor.unescape(range);
+      } else if (!normalizer.normalize(range)) {
+        cursor.position = from;
+        throw cursor.malformedError("invalid object or array in the JSON text");
       }
       useRange();
     }
@@ -429,7 +434,8 @@ final class JsonValueParser {
     if (text[start] == 't' || text[start] == 'f') {
       return text[start] == 't' ? 1 : 0;
     }
-    return TextNumbers.parseDouble(text, start, length, false, isInvalid, 0);
+    double value = TextNumbers.parseDouble(text, start, length, false, isInvalid, 0);
+    return value == 0 && isIntegerLiteral() ? 0 : value; // The integer -0 has no sign.
   }
 
   private void storeDecimal(DecimalType type, FlatVectorBuilder target, int position) {
@@ -458,6 +464,9 @@ final class JsonValueParser {
       range.set(text, start, length);
       JsonTokens.printAsDouble(range);
       useRange();
+    } else if (!isCurrentValueQuoted && text[start] == '-' && text[start + 1] == '0') {
+      start++; // the integer -0
+      length--;
     }
     int truncatedLength =
         maxCharacters == Integer.MAX_VALUE

@@ -143,6 +143,15 @@ record NestedFieldRanges(
     return new NestedFieldRanges(firstPartIndexes, partCounts, from, valueLengths, totalParts);
   }
 
+  /** Extends the one part of each row to the end of the value that contains it. */
+  void extendToEnds(int[] valueStarts, int[] valueLengths) {
+    for (int i = 0; i < totalParts; i++) {
+      if (lengths[i] >= 0 && valueLengths[i] > 0) {
+        lengths[i] = valueStarts[i] + valueLengths[i] - starts[i];
+      }
+    }
+  }
+
   /**
    * Returns the range of one struct field for each row. {@code fieldIndex} selects the field. The
    * first field of a struct with an empty text is empty, not missing.

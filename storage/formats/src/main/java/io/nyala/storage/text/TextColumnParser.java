@@ -146,7 +146,11 @@ public final class TextColumnParser {
                 layout, layout.separator(level), data, starts, lengths, nulls, size);
         List<Vector> fields = new ArrayList<>();
         for (DataType field : type.children()) {
-          fields.add(parse(field, data, pieces.structFieldRanges(fields.size(), nulls), level + 1));
+          NestedFieldRanges ranges = pieces.structFieldRanges(fields.size(), nulls);
+          if (layout.lastColumnTakesRest() && fields.size() == type.children().size() - 1) {
+            ranges.extendToEnds(starts, lengths);
+          }
+          fields.add(parse(field, data, ranges, level + 1));
         }
         yield new StructVector(size, discardFlagsIfNoRowIsNull(nulls), fields);
       }

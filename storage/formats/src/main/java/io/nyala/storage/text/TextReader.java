@@ -87,7 +87,8 @@ public final class TextReader implements FileReader {
     if (members != null) {
       this.format = JsonLineFormat.ofThirdParty(columns, members, storage.serdeProperties());
     } else if (SerdeClasses.rowKindOf(storage) == StorageFormat.Kind.JSON) {
-      this.format = new JsonLineFormat(columns, storage.serdeProperties(), false);
+      this.format =
+          new JsonLineFormat(columns, scan.fileColumns(), storage.serdeProperties(), false);
     } else if (SerdeClasses.isRegex(storage)) {
       EvaluationContext evaluation =
           EvaluationContext.of(context.constants(), context.cancellation());

@@ -24,7 +24,7 @@ public final class TextRecords {
   public static RecordDecoder decoder(ScanSpec scan, StorageFormat storage, ZoneId zone) {
     LineFormat format =
         storage.kind() == StorageFormat.Kind.JSON
-            ? new JsonLineFormat(scan.outputColumns(), storage.serdeProperties(), true)
+            ? new JsonLineFormat(scan.outputColumns(), List.of(), storage.serdeProperties(), true)
             : new DelimitedLineFormat(scan, scan.outputColumns(), storage, zone);
     Charset charset = TextEncoding.charsetOf(storage);
     return messages ->

@@ -260,7 +260,7 @@ class RandomLinesTest {
     List<ScanColumn> columns =
         List.of(new ScanColumn("s", DataType.STRING, false, 0), new ScanColumn("m", map, false, 1));
     Vector[] parsed =
-        new JsonLineFormat(columns, Map.of(), false)
+        new JsonLineFormat(columns, List.of(), Map.of(), false)
             .parseLines(lines.data, lines.starts, lines.ends, LINES);
     ObjectMapper mapper = new ObjectMapper();
     for (int i = 0; i < LINES; i++) {

@@ -31,6 +31,7 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.jsonserde.JsonSerde;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import java.util.List;
@@ -154,8 +155,15 @@ record ImpalaColumnChanges(StatementRegistry registry) {
           .listener()
           .warn(
               "DROP COLUMN leaves the stored values. They are matched to columns by position, so they would appear in the next column that is added. Rewrite the rows before you add a column");
-    } else if (!positional.isEmpty() || !matchesByName(table.storage(), table)) {
-      // Files with the old layout can come back, for example with ADD PARTITION.
+    } else if (!positional.isEmpty()
+        || !matchesByName(table.storage(), table)
+        || partitions.stream()
+            .anyMatch(
+                one ->
+                    one.storage().kind() == StorageFormat.Kind.JSON
+                        && JsonSerde.of(one.storage()).isEmpty())) {
+      // Files with the old layout can come back, for example with ADD PARTITION. For Hive's
+      // JsonSerDe, members such as _col0 name positions.
       new PolicyPreservation(scope.context(), table).checkColumnShift(later);
     } else if (!isLast && table.storage().kind() == StorageFormat.Kind.PARQUET) {
       scope
