@@ -49,11 +49,6 @@ public record StorageFormat(
     return withSerdeProperties(all);
   }
 
-  /** Returns a copy that also has the given properties, unless it has values of its own. */
-  public StorageFormat withDefaults(Map<String, String> defaults) {
-    return withSerdeProperties(defaults).withTableParameters(serdeProperties);
-  }
-
   /** Returns a table's parameters, completed by the SerDe properties that count for all files. */
   public Map<String, String> fileParameters(Map<String, String> tableParameters) {
     Map<String, String> all = new HashMap<>(serdeProperties);

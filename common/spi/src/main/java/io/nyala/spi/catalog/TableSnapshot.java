@@ -151,23 +151,14 @@ public record TableSnapshot(
   }
 
   /**
-   * Returns the format in which the files of a partition are read. As in Hive, the partition's
-   * SerDe properties win over the table's parameters, and these over the table's SerDe properties.
-   * Unlike in Hive, a mere copy of the table's SerDe property does not win, because writers follow
-   * the parameter. Parameters that no SerDe property names are not added.
+   * Returns the format in which the files of a partition are read. As in Hive, the partition
+   * inherits the SerDe properties that it lacks. Readers and writers add the table's parameters.
    */
   public StorageFormat formatOf(PartitionSnapshot partition) {
     StorageFormat own = partition.storage();
-    Map<String, String> all = new HashMap<>(storage.serdeProperties());
-    all.replaceAll(parameters::getOrDefault);
-    own.serdeProperties()
-        .forEach(
-            (key, value) -> {
-              if (!value.equals(storage.serdeProperties().get(key))
-                  && !StorageFormat.TABLE_WIDE_KEYS.contains(key)) {
-                all.put(key, value);
-              }
-            });
+    Map<String, String> all = new HashMap<>(own.serdeProperties());
+    all.keySet().removeAll(StorageFormat.TABLE_WIDE_KEYS);
+    storage.serdeProperties().forEach(all::putIfAbsent);
     return all.equals(own.serdeProperties()) || SparkProperties.hasOwnLayout(this)
         ? own
         : own.withSerdeProperties(all);

@@ -222,6 +222,9 @@ final class PolicyBindingTest {
         "alter table masked set serdeproperties ('id' = '$.ssn')",
         "alter table masked_parts partition (p = 2) set serdeproperties ('field.delim' = '|')",
         "alter table masked_parts set serdeproperties ('field.delim' = '|')",
+        "alter table masked_parts set serdeproperties ('later' = '$.ssn')",
+        "alter table masked_parts partition (p = 2) set serdeproperties ('later' = '$.ssn')",
+        "alter table masked add columns (`_col1` string)",
         "alter table masked_parts unset serdeproperties ('field.delim')",
         "alter table masked_parts set serde 'org.apache.hadoop.hive.serde2.OpenCSVSerde' with serdeproperties ('field.delim' = '|')",
       })

@@ -73,7 +73,7 @@ public final class RcFileReader implements FileReader {
     this.projectedColumns = scan.outputColumns().stream().filter(ScanColumn::isStored).toList();
     this.batchSize = context.batchSize();
     this.zone = context.constants().zone();
-    StorageFormat storage = split.storage().withDefaults(scan.tableParameters());
+    StorageFormat storage = split.storage().withTableParameters(scan.tableParameters());
     this.textLayout = RcFileTypeChanges.isBinaryColumnar(storage) ? null : TextLayout.of(storage);
     this.projectedIndexOfColumn = new int[countColumns()];
     Arrays.fill(projectedIndexOfColumn, -1);

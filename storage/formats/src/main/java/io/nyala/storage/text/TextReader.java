@@ -77,13 +77,13 @@ public final class TextReader implements FileReader {
   private TextReader(
       LineSource lines, StorageConfig config, ScanSpec scan, Split split, SourceContext context) {
     this.path = split.path();
-    StorageFormat storage = split.storage().withDefaults(scan.tableParameters());
+    StorageFormat storage = split.storage().withTableParameters(scan.tableParameters());
     Charset charset = TextEncoding.charsetOf(storage);
     this.lines = charset == null ? lines : new Utf8ConvertingLineSource(lines, charset);
     this.batchSize = Math.max(1, Math.min(context.batchSize(), config.read().textBufferBytes()));
     this.columns = scan.outputColumns().stream().filter(ScanColumn::isStored).toList();
     JsonColumnMapping members =
-        JsonColumnMapping.of(split.storage(), storage.serdeProperties()).orElse(null);
+        JsonColumnMapping.of(split.storage(), scan.tableParameters()).orElse(null);
     if (members != null) {
       this.format = JsonLineFormat.ofThirdParty(columns, members, storage.serdeProperties());
     } else if (SerdeClasses.rowKindOf(storage) == StorageFormat.Kind.JSON) {
@@ -173,7 +173,7 @@ public final class TextReader implements FileReader {
             config.read().textBufferBytes(),
             config.read().maxLineBytes());
     lines.setDelimiter(
-        TextFiles.recordDelimiter(split.storage().withDefaults(scan.tableParameters())));
+        TextFiles.recordDelimiter(split.storage().withTableParameters(scan.tableParameters())));
     if (stream instanceof LzopInputStream blocks && split.length() < split.fileLength()) {
       // A split also reads the line that begins exactly at its end, which the next split skips.
       blocks.restrictToSplit(

@@ -345,7 +345,7 @@ final class ChangePlanner {
    */
   static void requireSameFormat(
       TableSnapshot tableAtPlanningTime, TableSnapshot current, PartitionSnapshot partition) {
-    StorageFormat written = tableAtPlanningTime.formatOf(asSinglePartition(tableAtPlanningTime));
+    StorageFormat written = tableAtPlanningTime.storage();
     if (formatComparisonKey(current.formatOf(partition)).equals(formatComparisonKey(written))) {
       return;
     }

@@ -348,19 +348,12 @@ class TextPropertiesTest {
         .hasMessageContaining("escapeChar");
   }
 
-  /** The coordinator has settled conflicts in the split's format. */
+  /** As in Hive, where they are one set of properties. */
   @Test
-  void parametersOfTheTableCompleteThePropertiesOfASplit() throws IOException {
+  void parametersOfTheTableComeBeforeThoseOfItsSerde() throws IOException {
     Path file = Files.write(directory.resolve("f"), utf8("1;2,3\n"));
     StorageFormat format = FileFormat.TEXTFILE.toStorageFormat(Map.of("field.delim", ","));
     assertThat(values(file, format, DataType.STRING, Map.of("field.delim", ";")))
-        .containsExactly("1;2");
-    assertThat(
-            values(
-                file,
-                FileFormat.TEXTFILE.toStorageFormat(Map.of()),
-                DataType.STRING,
-                Map.of("field.delim", ";")))
         .containsExactly("1");
   }
 }

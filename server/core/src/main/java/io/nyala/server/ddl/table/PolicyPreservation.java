@@ -11,6 +11,7 @@ import io.nyala.planner.parser.AlterStatement.UnsetSerdeProperties;
 import io.nyala.server.access.StoredDataAccess;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
@@ -142,13 +143,13 @@ public final class PolicyPreservation {
                                 old ->
                                     old.name().equals(column.name())
                                         && old.type().equals(column.type())))
-            && renamesJsonMembers(table);
+            && (renamesJsonMembers(table) || addsPositionalName(columns));
     for (int i = 0; i < table.columns().size(); i++) {
       Column old = table.columns().get(i);
       if (mayRevealMember) {
         requireIndependentOfName(
             old.name(),
-            "change the columns of " + table.name() + ", whose SerDe renames JSON members");
+            "change the columns of " + table.name() + ", which could show other JSON members");
       }
       if (i < columns.size()) {
         checkColumnChange(old, columns.get(i), addedTags);
@@ -156,6 +157,13 @@ public final class PolicyPreservation {
         checkColumnDrop(old.name());
       }
     }
+  }
+
+  /** Hive's JsonSerDe, which any partition can have, gives {@code _col1} to the second column. */
+  private boolean addsPositionalName(List<Column> columns) {
+    List<String> known = List.of(ColumnHistory.listOf(table.columns()).split(",", -1));
+    return Stream.of(ColumnHistory.listOf(columns).split(",", -1))
+        .anyMatch(path -> path.matches("(.*\\.)?_col[0-9]+") && !known.contains(path));
   }
 
   /** Checks the removal of a column whose values stay in the files. */
@@ -317,7 +325,8 @@ public final class PolicyPreservation {
   private static boolean changesLayout(Map<String, String> current, Map<String, String> assigned) {
     return assigned.entrySet().stream()
         .filter(entry -> !entry.getValue().equals(current.get(entry.getKey())))
-        .anyMatch(entry -> isLayoutProperty(entry.getKey()));
+        // A path of the contrib JsonSerde would take effect when its column is added.
+        .anyMatch(entry -> isLayoutProperty(entry.getKey()) || entry.getValue().startsWith("$"));
   }
 
   private static boolean isLayoutProperty(String key) {
