@@ -368,9 +368,6 @@ final class DateFunctions {
     if (result.isInteger()) {
       return Kernel.find(MathKernels.class, "truncInteger", parameters, result);
     }
-    if (result.kind() == TypeKind.FLOAT) {
-      return Kernel.find(MathKernels.class, "trunc", parameters, result);
-    }
     return MathFunctions.roundingKernelRule("trunc").chooseKernel(parameters, result);
   }
 

@@ -105,11 +105,8 @@ final class FormatFunctions {
    * a decimal is first converted to DOUBLE.
    */
   private static Expression printfArgumentAsString(Expression argument) {
-    if (argument.type() instanceof CharType charType) {
-      Expression unpadded = new Expression.Cast(argument, STRING);
-      Expression length = new Expression.Literal(INT, (long) charType.length());
-      Expression space = new Expression.Literal(STRING, " ");
-      return new Expression.Call("rpad", STRING, List.of(unpadded, length, space));
+    if (argument.type() instanceof CharType) {
+      return StringFunctions.padded(argument);
     }
     if (argument.type().kind() == TypeKind.DECIMAL) {
       return new Expression.Cast(new Expression.Cast(argument, DOUBLE), STRING);

@@ -13,6 +13,7 @@ import io.nyala.semantics.function.Signature;
 import io.nyala.semantics.function.SignatureRuleWithConstants;
 import io.nyala.semantics.kernel.MathKernels;
 import io.nyala.semantics.type.DecimalTypes;
+import io.nyala.semantics.type.TypeCoercion;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.TypeKind;
@@ -123,7 +124,7 @@ final class MathFunctions {
             "width_bucket",
             "width_bucket(x, low, high, n) - the number of the bucket that contains x, when the"
                 + " range from low to high is divided into n buckets of equal width")
-        .overload(INT, DOUBLE, DOUBLE, DOUBLE, INT)
+        .signatureRule(MathFunctions::widthBucketSignature)
         .kernel(MathKernels.class, "widthBucket");
     table
         .scalar("rand", "rand([seed]) - a random number from 0 (inclusive) to 1 (exclusive)")
@@ -290,5 +291,17 @@ final class MathFunctions {
                   result,
                   ArithmeticRules.integerBitWidth(result));
         };
+  }
+
+  private static Signature widthBucketSignature(String name, List<DataType> types) {
+    Arguments.checkArgumentCount(name, types, 4, 4);
+    List<DataType> numbers = types.subList(0, 3);
+    if (!numbers.stream().allMatch(type -> TypeCoercion.isImplicitlyConvertible(type, DOUBLE))
+        || !TypeCoercion.isImplicitlyConvertible(types.get(3), INT)) {
+      throw Arguments.wrongTypesError(name, types, name + "(number, number, number, int)");
+    }
+    DataType common =
+        TypeCoercion.commonType(numbers).filter(DecimalType.class::isInstance).orElse(DOUBLE);
+    return Signature.scalar(List.of(common, common, common, INT), INT);
   }
 }

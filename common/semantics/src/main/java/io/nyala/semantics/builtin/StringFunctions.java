@@ -276,6 +276,7 @@ final class StringFunctions {
             "regexp_extract",
             "regexp_extract(text, expression[, group]) - the given capturing group (by"
                 + " default 1) of the first match; the empty string if nothing matches")
+        .note("NULL if the group takes no part in the match.")
         .overload(STRING, STRING, STRING)
         .overload(STRING, STRING, STRING, INT)
         .kernel(PatternKernels.class, "regexpExtract");
@@ -366,16 +367,23 @@ final class StringFunctions {
         argumentTypes.stream().map(type -> isStringArray(type) ? STRING : type).toList();
     List<DataType> parameters =
         new ArrayList<>(allStringsSignature(name, scalarTypes).parameterTypes());
-    boolean hasArrayArgument = argumentTypes.stream().anyMatch(StringFunctions::isStringArray);
     for (int i = 1; i < parameters.size(); i++) {
-      boolean keepsCharPadding = hasArrayArgument && argumentTypes.get(i) instanceof CharType;
-      parameters.set(
-          i,
-          isStringArray(argumentTypes.get(i)) || keepsCharPadding
-              ? argumentTypes.get(i)
-              : parameters.get(i));
+      if (isStringArray(argumentTypes.get(i))) {
+        parameters.set(i, argumentTypes.get(i));
+      }
     }
     return Signature.scalar(parameters, STRING);
+  }
+
+  /** Restores the trailing spaces with which Hive holds a CHAR. Returns other values unchanged. */
+  static Expression padded(Expression value) {
+    if (!(value.type() instanceof CharType charType)) {
+      return value;
+    }
+    Expression length = new Expression.Literal(INT, (long) charType.length());
+    Expression space = new Expression.Literal(STRING, " ");
+    return new Expression.Call(
+        "rpad", STRING, List.of(new Expression.Cast(value, STRING), length, space));
   }
 
   private static boolean isStringArray(DataType type) {

@@ -41,11 +41,15 @@ public final class NumberScanner {
   /** Scratch space for a number that exceeds a long before it is rounded. */
   final Int128 wideValue = new Int128();
 
-  /** Scans a text, and returns whether the whole text is a number. */
-  boolean scan(ByteRange text) {
+  /**
+   * Scans a text, and returns whether the whole text is a number.
+   *
+   * @param spaces has a bit for each byte that is ignored around the number
+   */
+  boolean scan(ByteRange text, long spaces) {
     byte[] data = text.data;
-    start = NumberText.trimmedStart(text);
-    end = NumberText.trimmedEnd(text, start);
+    start = NumberText.trimmedStart(text, spaces);
+    end = NumberText.trimmedEnd(text, start, spaces);
     int at = start;
     isNegative = at < end && data[at] == '-';
     if (at < end && (isNegative || data[at] == '+')) {

@@ -19,6 +19,11 @@ public final class NumberText {
    */
   private static final int MAX_DECIMAL_TEXT_LENGTH = 1_000;
 
+  // The bytes that Hive ignores around a number of each type, with one bit for each byte.
+  private static final long DECIMAL_SPACES = 1L << ' ' | 1 << '\t' | 1 << 0x0B | 1 << '\f';
+  private static final long INTEGER_SPACES = DECIMAL_SPACES | 1 << '\n' | 1 << '\r' | 0xFL << 0x1C;
+  private static final long DOUBLE_SPACES = -1;
+
   private static final byte[] NAN = {'N', 'a', 'N'};
   private static final byte[] INFINITY = "Infinity".getBytes(StandardCharsets.US_ASCII);
 
@@ -34,22 +39,22 @@ public final class NumberText {
     return true;
   }
 
-  private static boolean isSpace(byte b) {
-    return b >= 0 && b <= ' ';
+  private static boolean isSpace(byte b, long spaces) {
+    return b >= 0 && b <= ' ' && (spaces >>> b & 1) != 0;
   }
 
-  static int trimmedStart(ByteRange text) {
+  static int trimmedStart(ByteRange text, long spaces) {
     int i = text.start;
     int end = text.start + text.length;
-    while (i < end && isSpace(text.data[i])) {
+    while (i < end && isSpace(text.data[i], spaces)) {
       i++;
     }
     return i;
   }
 
-  static int trimmedEnd(ByteRange text, int start) {
+  static int trimmedEnd(ByteRange text, int start, long spaces) {
     int end = text.start + text.length;
-    while (end > start && isSpace(text.data[end - 1])) {
+    while (end > start && isSpace(text.data[end - 1], spaces)) {
       end--;
     }
     return end;
@@ -78,8 +83,8 @@ public final class NumberText {
 
   private static long parseAnyLong(ByteRange text, NullFlag nullFlag) {
     byte[] data = text.data;
-    int i = trimmedStart(text);
-    int end = trimmedEnd(text, i);
+    int i = trimmedStart(text, INTEGER_SPACES);
+    int end = trimmedEnd(text, i, INTEGER_SPACES);
     boolean negative = i < end && data[i] == '-';
     if (i < end && (negative || data[i] == '+')) {
       i++;
@@ -111,7 +116,7 @@ public final class NumberText {
 
   /** Parses a double as Java does. Common numbers and invalid texts allocate no memory. */
   static double parseDouble(ByteRange text, NumberScanner number, NullFlag nullFlag) {
-    if (number.scan(text)) {
+    if (number.scan(text, DOUBLE_SPACES)) {
       if (number.trailingDigits == 0
           && Math.abs(number.scale) <= NearestDouble.MAX_SCALE
           && number.exponentDigits <= 3) {
@@ -150,7 +155,7 @@ public final class NumberText {
   /** Works like the other {@code parseDecimal}, for a precision of at most 18. */
   static long parseDecimal(
       ByteRange text, int precision, int scale, NumberScanner number, NullFlag nullFlag) {
-    boolean isNumber = number.scan(text);
+    boolean isNumber = number.scan(text, DECIMAL_SPACES);
     if (isNumber
         && number.trailingDigits == 0
         && number.exponentDigits == 0
@@ -171,7 +176,8 @@ public final class NumberText {
       NumberScanner number,
       Int128 result,
       NullFlag nullFlag) {
-    convertToDecimal(text, number.scan(text), precision, scale, number, result, nullFlag);
+    convertToDecimal(
+        text, number.scan(text, DECIMAL_SPACES), precision, scale, number, result, nullFlag);
   }
 
   private static void convertToDecimal(
@@ -183,52 +189,21 @@ public final class NumberText {
       Int128 result,
       NullFlag nullFlag) {
     // Hive does not accept an exponent of more than two digits, as in 1e100.
-    if (number.end - number.start > MAX_DECIMAL_TEXT_LENGTH || number.exponentDigits > 2) {
+    if (!isNumber
+        || number.end - number.start > MAX_DECIMAL_TEXT_LENGTH
+        || number.exponentDigits > 2) {
       nullFlag.isNull = true;
-    } else if (isNumber && number.trailingDigits <= NumberScanner.LONG_DIGITS) {
+    } else if (number.trailingDigits <= NumberScanner.LONG_DIGITS) {
       result.setProduct(number.leading, DecimalDigits.powerOfTen(number.trailingDigits));
       result.add(0, number.trailing);
       if (number.isNegative) {
         result.negate();
       }
       CastKernels.rescale(result, number.scale, precision, scale, result, nullFlag);
-    } else if (isNumber
-        || mayHaveForeignDigits(text, number)
-            && !hasLongExponent(text.data, number.start, number.end)) {
-      try {
-        CastKernels.roundToDecimal(
-            new BigDecimal(trimmedText(text, number)), precision, scale, result, nullFlag);
-      } catch (NumberFormatException e) {
-        nullFlag.isNull = true;
-      }
     } else {
-      nullFlag.isNull = true;
+      CastKernels.roundToDecimal(
+          new BigDecimal(trimmedText(text, number)), precision, scale, result, nullFlag);
     }
-  }
-
-  /** BigDecimal also accepts the digits of other scripts. */
-  private static boolean mayHaveForeignDigits(ByteRange text, NumberScanner number) {
-    for (int i = number.stop; i < number.end; i++) {
-      if (text.data[i] < 0) {
-        return trimmedText(text, number).chars().anyMatch(c -> c > 0x7F && Character.isDigit(c));
-      }
-    }
-    return false;
-  }
-
-  /**
-   * Returns whether the exponent has more than two digits, as in 1e100. Hive does not accept such a
-   * text as a decimal.
-   */
-  private static boolean hasLongExponent(byte[] data, int from, int end) {
-    for (int i = from; i < end; i++) {
-      if ((data[i] | 0x20) == 'e') { // Matches e and E.
-        int exponentStart =
-            i + 1 < end && (data[i + 1] == '-' || data[i + 1] == '+') ? i + 2 : i + 1;
-        return end - exponentStart > 2;
-      }
-    }
-    return false;
   }
 
   /**

@@ -67,7 +67,8 @@ final class JsonPrinter {
       out.append((byte) ']');
     } else {
       index.readScalar(value, text);
-      if (kind == '"') {
+      // A number beyond the range of a double is printed as the string "Infinity".
+      if (kind == '"' || text.at(text.length - 1) == 'y') {
         appendQuotedText();
       } else {
         out.append(text);

@@ -13,7 +13,8 @@ final class JsonStrings {
 
   /**
    * Reads the escape sequence whose backslash is at {@code at}. Returns the position after it times
-   * 65,536 plus its UTF-16 code unit, or {@link JsonTokens#INVALID}.
+   * 65,536 plus its UTF-16 code unit, or {@link JsonTokens#INVALID}. As in Hive, a backslash before
+   * an unknown character is dropped.
    */
   static long readEscape(byte[] data, int at, int end) {
     if (at + 1 == end) {
@@ -21,7 +22,7 @@ final class JsonStrings {
     }
     if (data[at + 1] != 'u') {
       int character = JsonTokens.escapedCharacter(data[at + 1]);
-      return character < 0 ? JsonTokens.INVALID : (at + 2L) << 16 | character;
+      return (at + 2L) << 16 | (character < 0 ? data[at + 1] & 0xff : character);
     }
     int next = at + 2;
     int unit = 0;
@@ -65,6 +66,10 @@ final class JsonStrings {
         int backslash = JsonTokens.findQuoteOrBackslash(data, at, end);
         decoded.append(data, at, backslash - at);
         at = backslash;
+        continue;
+      }
+      if (data[at + 1] < 0) {
+        at++;
         continue;
       }
       long escape = readEscape(data, at, end);

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.zip.GZIPInputStream;
+import org.apache.commons.codec.language.Soundex;
 
 /**
  * Implements the SQL functions for message digests, checksums, hexadecimal and Base64 encoding,
@@ -236,12 +237,11 @@ public final class EncodingKernels {
       }
       value = value * fromBase + digit;
     }
-    if (negative) {
-      value = toBase > 0 && value < 0 ? -1L : -value;
-    }
-    if (toBase < 0 && value < 0) {
+    if (toBase > 0 && negative) {
+      value = value < 0 ? -1L : -value;
+    } else if (toBase < 0 && (negative || value < 0)) {
       result.append((byte) '-');
-      value = -value;
+      value = Math.abs(value);
     }
     appendUnsigned(value, (int) base, result);
   }
@@ -252,33 +252,10 @@ public final class EncodingKernels {
    * complete.
    */
   public static void soundex(ByteRange text, BytesBuilder result, NullFlag nullFlag) {
-    int start = result.size();
-    byte previous = 0;
-    String decoded = text.toString();
-    for (int i = 0; i < decoded.length() && result.size() - start < 4; i++) {
-      int letter = decoded.charAt(i);
-      if (letter >= 0x80 && Character.isLetter(letter)) {
-        nullFlag.isNull = true;
-        return;
-      }
-      letter &= ~0x20; // Converts an ASCII letter to upper case.
-      if (letter < 'A' || letter > 'Z') {
-        continue;
-      }
-      // The string holds the Soundex digit of each letter from A to Z.
-      byte code = (byte) "01230120022455012623010202".charAt(letter - 'A');
-      if (result.size() == start) {
-        result.append((byte) letter);
-        previous = code;
-      } else if (letter != 'H' && letter != 'W') {
-        if (code != '0' && code != previous) {
-          result.append(code);
-        }
-        previous = code;
-      }
-    }
-    while (result.size() > start && result.size() - start < 4) {
-      result.append((byte) '0');
+    try {
+      result.append(Soundex.US_ENGLISH.soundex(text.toString()));
+    } catch (IllegalArgumentException e) {
+      nullFlag.isNull = true;
     }
   }
 }

@@ -5,6 +5,7 @@ import io.nyala.semantics.value.ByteRange;
 import io.nyala.semantics.value.ByteSearch;
 import io.nyala.semantics.value.BytesBuilder;
 import io.nyala.semantics.value.Utf8;
+import java.util.Arrays;
 import java.util.Locale;
 
 /** Implements the SQL functions upper, lower and initcap. */
@@ -115,39 +116,37 @@ public final class LetterCaseKernels {
 
   /**
    * Converts the first letter of each word to upper case and all others to lower case. Words are
-   * separated by white space.
+   * separated by the white space of ASCII.
    */
-  public static void initcap(ByteRange text, BytesBuilder result) {
-    ByteRange valid = Utf8.toWellFormed(text);
-    byte[] data = valid.data;
-    int end = valid.start + valid.length;
+  public static void initcap(ByteRange text, EvaluationContext context, BytesBuilder result) {
+    int start = result.size();
+    lower(text, context, result);
     boolean first = true;
-    for (int i = valid.start; i < end; ) {
-      if (data[i] >= 0) {
-        int at = result.size();
-        i = appendAscii(data, i, end, 'A', result);
-        first = capitalizeAscii(result.array(), at, result.size(), first);
-      } else {
-        int c = Utf8.decode(data, i, end);
-        result.appendCodePoint(first ? Character.toUpperCase(c) : Character.toLowerCase(c));
-        first = Character.isWhitespace(c);
-        i += Utf8.encodedLength(c);
+    for (int i = start; i < result.size(); i++) {
+      byte b = result.array()[i];
+      if (first && b < 0) {
+        capitalizeFrom(i, result);
+        return;
       }
+      if (first && b >= 'a' && b <= 'z') {
+        result.array()[i] = (byte) (b ^ 0x20);
+      }
+      first = isSpace(b);
     }
   }
 
-  /**
-   * Capitalizes the words of a lower-case text. Returns whether the next character starts a word.
-   */
-  private static boolean capitalizeAscii(byte[] text, int from, int to, boolean startsWord) {
-    boolean first = startsWord;
-    for (int i = from; i < to; i++) {
-      byte b = text[i];
-      if (first && b >= 'a' && b <= 'z') {
-        text[i] = (byte) (b ^ 0x20);
-      }
-      first = b <= ' ' && Character.isWhitespace(b);
+  /** Capitalizes the words from a byte on, where a capital may have another length in UTF-8. */
+  private static void capitalizeFrom(int start, BytesBuilder result) {
+    byte[] rest = Arrays.copyOfRange(result.array(), start, result.size());
+    result.truncate(start);
+    for (int i = 0; i < rest.length; ) {
+      int c = Utf8.decode(rest, i, rest.length);
+      result.appendCodePoint(i == 0 || isSpace(rest[i - 1]) ? Character.toTitleCase(c) : c);
+      i += Utf8.encodedLength(c);
     }
-    return first;
+  }
+
+  private static boolean isSpace(byte b) {
+    return b <= ' ' && Character.isWhitespace(b);
   }
 }

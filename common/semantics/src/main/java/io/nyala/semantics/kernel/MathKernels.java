@@ -1,6 +1,7 @@
 package io.nyala.semantics.kernel;
 
 import io.nyala.semantics.EvaluationContext;
+import io.nyala.semantics.cast.CastKernels;
 import io.nyala.semantics.value.DecimalDigits;
 import io.nyala.semantics.value.Int128;
 import io.nyala.semantics.value.NullFlag;
@@ -25,7 +26,6 @@ public final class MathKernels {
   private static final int MAX_SHORT_SCALE = 10;
 
   private static final double MAX_SHORT_UNSCALED_DOUBLE = 1e14;
-  private static final double MAX_SHORT_UNSCALED_FLOAT = 1e5;
 
   private MathKernels() {}
 
@@ -68,7 +68,7 @@ public final class MathKernels {
   }
 
   public static double sqrt(double value, NullFlag nullFlag) {
-    return nullUnlessInDomain(value >= 0, Math.sqrt(value), nullFlag);
+    return nullUnlessInDomain(!(value < 0), Math.sqrt(value), nullFlag);
   }
 
   public static double cbrt(double value) {
@@ -268,13 +268,10 @@ public final class MathKernels {
    * double therefore equals comparing the value's printed digits with the decimal.
    */
   static boolean isShort(double value, long digits) {
-    return isShort(value, digits, MAX_SHORT_UNSCALED_DOUBLE);
-  }
-
-  private static boolean isShort(double value, long digits, double maxUnscaled) {
     return digits >= 0
         && digits <= MAX_SHORT_SCALE
-        && Math.abs(value) * (double) DecimalDigits.powerOfTen((int) digits) < maxUnscaled;
+        && Math.abs(value) * (double) DecimalDigits.powerOfTen((int) digits)
+            < MAX_SHORT_UNSCALED_DOUBLE;
   }
 
   /**
@@ -298,7 +295,7 @@ public final class MathKernels {
   }
 
   public static double roundSingle(double value, long digits) {
-    return (float) roundSingle(value, digits, RoundingMode.HALF_UP);
+    return (float) round(value, digits);
   }
 
   public static double roundSingle(double value) {
@@ -306,25 +303,11 @@ public final class MathKernels {
   }
 
   public static double broundSingle(double value, long digits) {
-    return (float) roundSingle(value, digits, RoundingMode.HALF_EVEN);
+    return (float) bround(value, digits);
   }
 
   public static double broundSingle(double value) {
     return broundSingle(value, 0);
-  }
-
-  private static double roundSingle(double value, long digits, RoundingMode mode) {
-    if (!Double.isFinite(value) || digits > 400) {
-      return value;
-    }
-    if (isShort(value, digits, MAX_SHORT_UNSCALED_FLOAT)) {
-      double unit = (double) DecimalDigits.powerOfTen((int) digits);
-      double below = Math.floor(Math.abs(value) * unit);
-      return roundAtTie((float) value, below, (float) ((below + 0.5) / unit), mode) / unit;
-    }
-    return digits < -400
-        ? 0
-        : new BigDecimal(Float.toString((float) value)).setScale((int) digits, mode).floatValue();
   }
 
   public static long roundInteger(long value, long digits, int bitWidth) {
@@ -454,6 +437,14 @@ public final class MathKernels {
     return trunc(value, 0);
   }
 
+  public static double truncSingle(double value, long digits) {
+    return (float) trunc(value, digits);
+  }
+
+  public static double truncSingle(double value) {
+    return trunc(value);
+  }
+
   public static long truncInteger(long value, long digits) {
     if (digits >= 0) {
       return value;
@@ -499,17 +490,25 @@ public final class MathKernels {
     if (low == high) {
       throw new NyalaException(
           ErrorCode.SEMANTIC_ERROR,
-          "Invalid arguments of width_bucket: the lower and the upper bound are both "
-              + low
-              + ". Use two different bounds");
+          "Invalid arguments of width_bucket: the lower and the upper bound are equal. Use two different bounds");
     }
-    double fractionOfRange = (value - low) / (high - low);
-    if (fractionOfRange < 0) {
+    if (low < high ? value < low : value > low) {
       return 0;
     }
-    return fractionOfRange >= 1
+    // Dividing first would put 57 of 0 to 100 into the bucket of 56.
+    return (low < high ? value >= high : value <= high)
         ? bucketCount + 1
-        : (long) Math.floor(fractionOfRange * bucketCount) + 1;
+        : (long) Math.floor(bucketCount * (value - low) / (high - low) + 1);
+  }
+
+  /** The decimals have one scale. Their unscaled values, unlike 0.57, are exact as doubles. */
+  public static long widthBucket(
+      Int128 value, Int128 low, Int128 high, long bucketCount, NullFlag nullFlag) {
+    return widthBucket(toDouble(value), toDouble(low), toDouble(high), bucketCount, nullFlag);
+  }
+
+  private static double toDouble(Int128 unscaled) {
+    return CastKernels.decimalToFloating(unscaled, 0, 64);
   }
 
   public static double rand(EvaluationContext context, RandomSource random) {

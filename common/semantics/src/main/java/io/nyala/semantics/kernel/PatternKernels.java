@@ -4,6 +4,7 @@ import io.nyala.semantics.EvaluationContext;
 import io.nyala.semantics.regex.RegularExpression;
 import io.nyala.semantics.value.ByteRange;
 import io.nyala.semantics.value.BytesBuilder;
+import io.nyala.semantics.value.NullFlag;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -85,8 +86,9 @@ public final class PatternKernels {
       ByteRange pattern,
       EvaluationContext context,
       RegularExpression state,
-      ByteRange result) {
-    state.extract(text, pattern, 1, context, result);
+      ByteRange result,
+      NullFlag nullFlag) {
+    nullFlag.isNull = !state.extract(text, pattern, 1, context, result);
   }
 
   /** Returns a capturing group of the first match, or the empty string if there is no match. */
@@ -96,7 +98,8 @@ public final class PatternKernels {
       long group,
       EvaluationContext context,
       RegularExpression state,
-      ByteRange result) {
-    state.extract(text, pattern, group, context, result);
+      ByteRange result,
+      NullFlag nullFlag) {
+    nullFlag.isNull = !state.extract(text, pattern, group, context, result);
   }
 }

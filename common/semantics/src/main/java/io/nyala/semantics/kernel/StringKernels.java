@@ -78,7 +78,7 @@ public final class StringKernels {
     long skippedCount = position > 0 ? position - 1 : 0;
     if (position < 0) {
       long characters = Utf8.countCharacters(text);
-      if (-position > characters) {
+      if (position < -characters) {
         result.setEmpty();
         return;
       }
@@ -297,7 +297,7 @@ public final class StringKernels {
     if (part.length == 0) {
       // An empty search string is always found at position 1, unless the start position is beyond
       // the end of the text.
-      return position - 1 <= Utf8.countCharactersBefore(text, text.length) ? 1 : 0;
+      return position - 1 <= text.length ? 1 : 0;
     }
     int offset = Utf8.indexOf(text, part, from);
     return offset < 0 ? 0 : Utf8.countCharactersBefore(text, offset) + 1L;
@@ -418,16 +418,15 @@ public final class StringKernels {
     return text.length == 0 ? 0 : text.at(0);
   }
 
+  /** Like Hive, takes a code whose 16th bit is set for negative, and returns an empty text. */
   public static void chr(long code, BytesBuilder result) {
-    if (code > 0) {
+    if (code >= 0 && (short) code >= 0) {
       result.appendCodePoint((int) (code & 255));
-    } else if (code == 0) {
-      result.append((byte) 0);
     }
   }
 
   public static void chr(double code, BytesBuilder result) {
-    chr((long) code, result);
+    chr(code < 0 ? -1 : (int) code, result);
   }
 
   /**

@@ -204,7 +204,8 @@ public final class ElementKernels {
 
   /**
    * Sorts an array of structs. The arguments after the array are the names of the fields to sort
-   * by. The last argument may instead be the sort direction, ASC or DESC.
+   * by. The last argument may instead be the sort direction, ASC or DESC. A NULL struct is the
+   * least.
    */
   public static Vector sortBy(ColumnCall call) {
     VectorView arrays = call.view(0);
@@ -226,8 +227,8 @@ public final class ElementKernels {
         call,
         arrays,
         (a, b) -> {
-          int comparison = 0;
-          for (int k = 0; comparison == 0 && k < keys.size(); k++) {
+          int comparison = Boolean.compare(structs.isNull(b), structs.isNull(a));
+          for (int k = 0; comparison == 0 && k < keys.size() && !structs.isNull(a); k++) {
             VectorView key = keys.get(k);
             comparison = ValueComparison.compare(key, structs.index(a), key, structs.index(b));
           }
@@ -248,7 +249,7 @@ public final class ElementKernels {
 
   /**
    * Joins the strings of an array with a separator. If the call has a third argument, that string
-   * replaces each NULL element. Otherwise NULL elements are left out.
+   * replaces each NULL element. Otherwise NULL elements are left out. An empty array gives NULL.
    */
   public static Vector join(ColumnCall call) {
     VectorView[] views = call.argumentViews();
@@ -279,14 +280,18 @@ public final class ElementKernels {
             text.append(part);
             first = false;
           }
-          result.set(row, text);
+          if (views[0].length(row) == 0) {
+            result.setNull(row);
+          } else {
+            result.set(row, text);
+          }
         });
   }
 
   /**
    * Implements {@code concat_ws} for calls that have at least one array argument. As in Hive, NULL
-   * arguments are left out, but a NULL inside an array is written as the word "null". CHAR values
-   * are padded with blanks to their declared length.
+   * arguments are left out, but a NULL inside an array is written as the word "null". An empty
+   * array counts as an empty text. CHAR elements are padded with blanks to their declared length.
    */
   public static Vector concatWs(ColumnCall call) {
     VectorView[] views = call.argumentViews();
@@ -317,11 +322,14 @@ public final class ElementKernels {
         int start = isArray[i] ? views[i].start(row) : row;
         int end = start + (isArray[i] ? views[i].length(row) : 1);
         VectorView parts = isArray[i] ? views[i].child(0) : views[i];
+        if (!first) {
+          text.append(separator);
+        }
+        first = false;
         for (int k = start; k < end; k++) {
-          if (!first) {
+          if (k > start) {
             text.append(separator);
           }
-          first = false;
           appendPart(parts, k, paddedLengths[i], part, text);
         }
       }

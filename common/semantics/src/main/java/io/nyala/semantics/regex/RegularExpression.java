@@ -67,12 +67,12 @@ public final class RegularExpression {
   }
 
   /**
-   * Points {@code result} at a group of the first match. The result is empty if nothing matches or
-   * if the group takes no part in the match.
+   * Points {@code result} at a group of the first match. The result is empty if nothing matches.
+   * Returns false, with an empty result, if the group takes no part in the match.
    *
    * @throws NyalaException ARGUMENT_TYPE if the pattern has no such group
    */
-  public void extract(
+  public boolean extract(
       ByteRange text, ByteRange pattern, long group, EvaluationContext context, ByteRange result) {
     CompiledExpression expression = expressions.get(pattern);
     if (group < 0 || group > expression.groupCount()) {
@@ -82,29 +82,27 @@ public final class RegularExpression {
     if (matcher != null) {
       boolean found = matcher.findFirst(false);
       if (found ? matcher.isExact((int) group) : !matcher.hasGivenUp()) {
-        if (!found || !matcher.readGroup((int) group, result)) {
-          result.setEmpty();
-        }
-        return;
+        result.setEmpty();
+        return !found || matcher.readGroup((int) group, result);
       }
     }
-    extractWithJdk(text, pattern, (int) group, context, result);
+    return extractWithJdk(text, pattern, (int) group, context, result);
   }
 
-  private void extractWithJdk(
+  private boolean extractWithJdk(
       ByteRange text, ByteRange pattern, int group, EvaluationContext context, ByteRange result) {
-    String found =
+    Boolean takesPart =
         expressions
             .get(pattern)
             .searchWithJdk(
                 text.toString(),
                 context.cancellation(),
-                matcher -> matcher.find() && matcher.start(group) >= 0 ? matcher.group(group) : "");
-    if (found == null) {
-      extract(text, pattern, group, context, result);
-    } else {
-      encode(found, result);
-    }
+                matcher -> {
+                  String found = matcher.find() ? matcher.group(group) : "";
+                  encode(found == null ? "" : found, result);
+                  return found != null;
+                });
+    return takesPart != null ? takesPart : extract(text, pattern, group, context, result);
   }
 
   private static NyalaException missingGroupError(long group, int groupCount) {

@@ -143,13 +143,17 @@ public final class SplitKernels implements ColumnKernel {
       }
     }
     partsPerRow = (double) entries.size() / Math.max(1, rowCount);
+    // As in Hive, a NULL text gives an empty map.
+    nulls = findNullRows(Arrays.copyOfRange(views, 1, views.length), rowCount);
     return entries.build(input.data(), nulls, starts, lengths);
   }
 
-  /** Sets {@code parts} to the entries of a map. Drops empty parts at the end, except the first. */
+  /**
+   * Sets {@code parts} to the entries of a map. Drops empty parts at the end, unless the text is
+   * empty.
+   */
   private void splitIntoEntries(
       ByteRange text, SplitInput input, EvaluationContext context, TextParts parts) {
-
     parts.truncate(0);
     separators[0].split(text, Integer.MAX_VALUE, input, context, parts);
     if (parts.size() > MAX_MAP_ENTRIES) {
@@ -159,7 +163,7 @@ public final class SplitKernels implements ColumnKernel {
               + MAX_MAP_ENTRIES
               + " entries. Split the text into smaller texts first");
     }
-    while (parts.size() > 1 && parts.length(parts.size() - 1) == 0) {
+    while (text.length > 0 && parts.size() > 0 && parts.length(parts.size() - 1) == 0) {
       parts.truncate(parts.size() - 1);
     }
   }

@@ -41,7 +41,7 @@ class NumberTextTest {
           " 12 ",
           "0.0000000000000000000005");
   private static final Pattern INTEGER = Pattern.compile("[+-]?([0-9]+(\\.[0-9]*)?|\\.[0-9]+)");
-  private static final Pattern LONG_EXPONENT = Pattern.compile(".*[eE][+-]?+(.{3,}|.٣|٣.)");
+  private static final Pattern NO_DECIMAL = Pattern.compile(".*([eE][+-]?+.{3,}|٣.*)");
 
   private final Random random = new Random(17);
   private final NumberScanner scanner = new NumberScanner();
@@ -63,7 +63,7 @@ class NumberTextTest {
       int precision = random.nextInt(1, 39);
       int scale = random.nextInt(precision + 1);
       String expected =
-          LONG_EXPONENT.matcher(trimmed).matches() ? "NULL" : unscaled(trimmed, precision, scale);
+          NO_DECIMAL.matcher(trimmed).matches() ? "NULL" : unscaled(trimmed, precision, scale);
       Int128 wide = new Int128();
       assertThat(
               result(

@@ -34,6 +34,11 @@ public final class JsonMembers {
    */
   public @Nullable String memberText(String key) {
     Object value = members.get(key);
-    return value == null || value instanceof String ? (String) value : JsonWriter.write(value);
+    return value == null || value instanceof String ? (String) value : print(value);
+  }
+
+  /** Inside an array or object, a number beyond the range of a double is printed as a string. */
+  static String print(Object value) {
+    return JsonWriter.write(value).replaceAll("(?<=[\\[,:])-?Infinity", "\"$0\"");
   }
 }

@@ -203,7 +203,6 @@ final class JsonReader {
     }
     char c = text.charAt(readPosition);
     return switch (c) {
-      case '"', '\\', '/' -> c;
       case 'b' -> '\b';
       case 'f' -> '\f';
       case 'n' -> '\n';
@@ -222,7 +221,7 @@ final class JsonReader {
         }
         yield (char) code;
       }
-      default -> throw malformedJsonError();
+      default -> c;
     };
   }
 

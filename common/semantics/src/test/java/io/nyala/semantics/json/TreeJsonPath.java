@@ -125,7 +125,7 @@ final class TreeJsonPath {
     return value == null
         ? null
         : value instanceof Map || value instanceof List
-            ? JsonWriter.write(value)
+            ? JsonMembers.print(value)
             : value.toString();
   }
 

@@ -42,7 +42,7 @@ final class NumberFormattingTest {
           printed.setScale(digits, HALF_EVEN).doubleValue(), MathKernels.bround(value, digits));
       assertEquals(printed.setScale(digits, DOWN).doubleValue(), MathKernels.trunc(value, digits));
       float single = i % 3 == 0 ? Math.nextDown((float) value) : (float) value;
-      printed = new BigDecimal(Float.toString(single));
+      printed = BigDecimal.valueOf((double) single);
       assertEquals(
           printed.setScale(digits, HALF_UP).floatValue(), MathKernels.roundSingle(single, digits));
       assertEquals(

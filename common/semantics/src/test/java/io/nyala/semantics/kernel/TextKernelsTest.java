@@ -58,12 +58,13 @@ final class TextKernelsTest {
         run(out -> LetterCaseKernels.lower(text, CONTEXT, out)));
     StringBuilder words = new StringBuilder();
     int previous = ' ';
-    for (int c : string.codePoints().toArray()) {
+    for (int c : string.toLowerCase(Locale.ROOT).codePoints().toArray()) {
       words.appendCodePoint(
-          Character.isWhitespace(previous) ? Character.toUpperCase(c) : Character.toLowerCase(c));
+          previous <= ' ' && Character.isWhitespace(previous) ? Character.toTitleCase(c) : c);
       previous = c;
     }
-    assertEquals(encode(words.toString()), run(out -> LetterCaseKernels.initcap(text, out)));
+    assertEquals(
+        encode(words.toString()), run(out -> LetterCaseKernels.initcap(text, CONTEXT, out)));
   }
 
   @Test

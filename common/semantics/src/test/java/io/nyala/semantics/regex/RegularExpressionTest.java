@@ -7,6 +7,7 @@ import io.nyala.semantics.EvaluationContext;
 import io.nyala.semantics.kernel.PatternKernels;
 import io.nyala.semantics.value.ByteRange;
 import io.nyala.semantics.value.BytesBuilder;
+import io.nyala.semantics.value.NullFlag;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
@@ -94,7 +95,7 @@ class RegularExpressionTest {
   private static String extract(String text, String pattern) {
     ByteRange result = new ByteRange();
     PatternKernels.regexpExtract(
-        bytes(text), bytes(pattern), context(), new RegularExpression(), result);
+        bytes(text), bytes(pattern), context(), new RegularExpression(), result, new NullFlag());
     return result.toString();
   }
 

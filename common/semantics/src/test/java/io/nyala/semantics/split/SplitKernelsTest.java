@@ -164,7 +164,7 @@ final class SplitKernelsTest {
         String text = text(texts, row);
         String first = text(outer, row);
         String second = text(inner, row);
-        assertThat(result.isNull(row)).isEqualTo(text == null || first == null || second == null);
+        assertThat(result.isNull(row)).isEqualTo(first == null || second == null);
         if (text != null && first != null && second != null) {
           assertMap(result, row, text, first, second);
         }
@@ -215,10 +215,7 @@ final class SplitKernelsTest {
   }
 
   private static void assertMap(VectorView maps, int row, String text, String outer, String inner) {
-    List<String> entries = new ArrayList<>(List.of(text.split(outer, -1)));
-    while (entries.size() > 1 && entries.get(entries.size() - 1).isEmpty()) {
-      entries.remove(entries.size() - 1);
-    }
+    String[] entries = text.split(outer, 0);
     Map<String, @Nullable String> expected = new LinkedHashMap<>();
     for (String entry : entries) {
       String[] pair = new String(entry.getBytes(UTF_8), UTF_8).split(inner, 2);

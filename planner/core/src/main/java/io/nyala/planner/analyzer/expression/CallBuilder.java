@@ -221,7 +221,9 @@ public final class CallBuilder {
   }
 
   /** Builds the call of a built-in scalar function or operator. */
-  public RexNode call(String name, List<RexNode> arguments, Location location) {
+  public RexNode call(String name, List<RexNode> operands, Location location) {
+    List<RexNode> arguments =
+        spark.map(rules -> rules.adaptArguments(name, operands)).orElse(operands);
     FunctionDefinition definition = requireBuiltInFunction(name, location);
     if (definition.kind() == FunctionKind.AGGREGATE) {
       throw SemanticErrors.at(

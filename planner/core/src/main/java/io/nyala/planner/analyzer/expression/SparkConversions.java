@@ -103,6 +103,9 @@ final class SparkConversions {
     if (from.isCharacter() && to.kind() == TypeKind.BOOLEAN) {
       return Optional.of(toBoolean(value));
     }
+    if (from.isCharacter() && to.kind() == TypeKind.DECIMAL) {
+      return Optional.of(context.rexBuilder().cast(call("trim", value, text(" \t\n\r")), to));
+    }
     if (from.isCharacter() && isTime(to)) {
       // Spark also accepts a year, and a year with a month.
       List<RexNode> attempts = new ArrayList<>(List.of(context.rexBuilder().cast(value, to)));
@@ -129,6 +132,21 @@ final class SparkConversions {
       throw refusal("converts " + from.hiveName() + " to " + to.hiveName());
     }
     return Optional.empty();
+  }
+
+  /** Spark's concat_ws skips NULL elements and empty arrays, so each array is joined first. */
+  List<RexNode> adaptArguments(String name, List<RexNode> arguments) {
+    return arguments.stream()
+        .map(
+            value ->
+                name.equals("concat_ws") && CallBuilder.typeOf(value).kind() == TypeKind.ARRAY
+                    ? call(
+                        "if",
+                        call("isnull", call("array_max", value)),
+                        calls.literal(null, DataType.STRING),
+                        call("array_join", value, arguments.get(0)))
+                    : value)
+        .toList();
   }
 
   /** Warns if Spark raises an error for some arguments of a call or cast. */

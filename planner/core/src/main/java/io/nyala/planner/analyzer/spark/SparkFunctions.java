@@ -26,13 +26,13 @@ final class SparkFunctions {
           + - * / % div mod & | ^ ~ = == <> != < <= > >= <=> ! not and or like rlike regexp || . index
           isnull isnotnull istrue isnottrue isfalse isnotfalse is_not_distinct_from negative positive
           if coalesce nvl nullif array map named_struct struct sort_array array_distinct array_max array_min
-          array_join array_union explode posexplode json_tuple stack inline
+          array_union explode posexplode json_tuple stack inline
           abs ceil ceiling floor round bround sign cbrt exp ln log log10 log2 pow power sin cos tan atan
           degrees radians pi e factorial bin hex unhex conv shiftleft shiftright shiftrightunsigned width_bucket
           length char_length character_length octet_length upper lower ucase lcase initcap trim ltrim rtrim
-          reverse concat concat_ws substring_index repeat space translate chr unbase64 md5 sha sha1 sha2 crc32
-          levenshtein find_in_set elt format_number printf encode str_to_map parse_url regexp_replace
-          regexp_extract regexp_like from_utc_timestamp to_utc_timestamp current_date current_timestamp
+          reverse concat concat_ws substring_index repeat space translate unbase64 md5 sha sha1 sha2 crc32
+          levenshtein find_in_set elt format_number printf encode parse_url regexp_replace
+          regexp_like from_utc_timestamp to_utc_timestamp current_date current_timestamp
           current_user uuid count sum avg min max stddev_pop stddev_samp var_pop var_samp corr covar_pop
           covar_samp percentile collect_list collect_set grouping row_number rank dense_rank ntile
           percent_rank cume_dist lag lead first_value last_value""");
@@ -135,6 +135,24 @@ final class SparkFunctions {
           form(
               "replace",
               "if(length(a1) = 0, concat(a0, substr(a2, 1, 0)), replace(a0, a1, a2))",
+              ANY,
+              ANY,
+              ANY),
+          form("regexp_extract", "nvl(@(a0, a1), substr(concat(a0, a1), 1, 0))", ANY, ANY),
+          form(
+              "regexp_extract",
+              "nvl(@(a0, a1, a2), substr(concat(a0, a1, a2), 1, 0))",
+              ANY,
+              ANY,
+              ANY),
+          form("chr", "chr(if(cast(a0 as bigint) < 0, -1, cast(a0 as bigint) % 256))", ANY),
+          form("str_to_map", "if(a0 is null, null, @(a0))", ANY),
+          form("str_to_map", "if(a0 is null, null, @(a0, a1))", ANY, ANY),
+          form("str_to_map", "if(a0 is null, null, @(a0, a1, a2))", ANY, ANY, ANY),
+          form("array_join", "if(size(a0) = 0, substr(a1, 1, 0), @(a0, a1))", ANY, ANY),
+          form(
+              "array_join",
+              "if(size(a0) = 0, substr(concat(a1, a2), 1, 0), @(a0, a1, a2))",
               ANY,
               ANY,
               ANY),
