@@ -53,6 +53,8 @@ final class MaskFunctions {
   private static final List<Expression> DEFAULT_DATE_REPLACEMENTS =
       List.of(intLiteral(1), intLiteral(0), intLiteral(1));
 
+  private static final Expression DEFAULT_COUNT = intLiteral(4);
+
   private static final Map<String, String> KERNEL_METHOD_BY_FUNCTION =
       Map.of(
           "mask", "mask",
@@ -117,19 +119,7 @@ final class MaskFunctions {
     if (!type.isCharacter()) {
       return new Expression.Literal(type, null);
     }
-    if (value.type() instanceof CharType charType) {
-      // A CHAR value is stored without trailing spaces, but the hash must include those spaces.
-      Expression padded =
-          new Expression.Call(
-              "rpad",
-              STRING,
-              List.of(
-                  new Expression.Cast(value, STRING),
-                  intLiteral(charType.length()),
-                  stringLiteral(" ")));
-      return new Expression.Call("mask_hash", type, List.of(padded));
-    }
-    return new Expression.Call("mask_hash", type, arguments);
+    return new Expression.Call("mask_hash", type, List.of(StringFunctions.padded(value)));
   }
 
   private static Expression stringLiteral(String value) {
@@ -181,16 +171,16 @@ final class MaskFunctions {
       return new Expression.Literal(type, null);
     }
     List<Expression> allArguments = new ArrayList<>();
-    allArguments.add(value);
+    allArguments.add(StringFunctions.padded(value));
     if (hasCountArgument) {
-      allArguments.add(arguments.size() > 1 ? arguments.get(1) : intLiteral(4));
+      allArguments.add(arguments.size() > 1 ? count(name, arguments.get(1)) : DEFAULT_COUNT);
     }
     int firstReplacementIndex = allArguments.size();
     for (int i = 0; i < DEFAULT_REPLACEMENTS.size(); i++) {
       int index = firstReplacementIndex + i;
       allArguments.add(
           index < arguments.size()
-              ? replacementAsString(arguments.get(index), i == 4)
+              ? replacementAsString(arguments.get(index), DEFAULT_REPLACEMENTS.get(i), i == 4)
               : DEFAULT_REPLACEMENTS.get(i));
     }
     if (type.kind() == TypeKind.DATE && hasCountArgument) {
@@ -205,51 +195,71 @@ final class MaskFunctions {
       for (int i = 0; i < DEFAULT_DATE_REPLACEMENTS.size(); i++) {
         int index = 6 + i;
         allArguments.add(
-            index < arguments.size() ? arguments.get(index) : DEFAULT_DATE_REPLACEMENTS.get(i));
+            index < arguments.size() && isConstant(arguments.get(index))
+                ? arguments.get(index)
+                : DEFAULT_DATE_REPLACEMENTS.get(i));
       }
     }
-    return new Expression.Call(name, type, allArguments);
+    return type instanceof CharType
+        ? new Expression.Cast(new Expression.Call(name, STRING, allArguments), type)
+        : new Expression.Call(name, type, allArguments);
+  }
+
+  /** Hive uses the default in place of each argument that is not constant. */
+  private static boolean isConstant(Expression argument) {
+    return argument.find(Expression.ColumnReference.class).findAny().isEmpty();
+  }
+
+  /** Lets a count from a column hide more characters than the default, but not fewer. */
+  private static Expression count(String name, Expression count) {
+    return isConstant(count)
+        ? count
+        : BuiltInFunctions.registry()
+            .createCall(
+                name.contains("show") ? "least" : "greatest", List.of(count, DEFAULT_COUNT));
   }
 
   /**
    * Converts an argument that specifies a replacement character into a string expression.
    *
    * <ul>
-   *   <li>A string is returned unchanged.
-   *   <li>A negative number becomes the empty string, which leaves the original character unmasked.
+   *   <li>A string is returned unchanged, unless it is empty.
+   *   <li>The constant -1 becomes the empty string, which leaves the original character unmasked.
    *   <li>If {@code masksIntegers} is true, the argument gives the replacement for the digits of
    *       integer values. A non-negative number then stands for that digit: 7 becomes "7".
    *   <li>Otherwise the number is a character code: 88 becomes "X".
+   *   <li>All other values, including NULL, select {@code fallback}.
    * </ul>
    */
-  private static Expression replacementAsString(Expression argument, boolean masksIntegers) {
+  private static Expression replacementAsString(
+      Expression argument, Expression fallback, boolean masksIntegers) {
+    if (argument instanceof Expression.Literal literal) {
+      if (literal.value() instanceof Long code && code >= 0) {
+        return stringLiteral(
+            masksIntegers ? code.toString() : Character.toString((int) (code & 0xFFFF)));
+      }
+      boolean isText = literal.value() instanceof String text && !text.isEmpty();
+      return isText ? argument : literal.equals(intLiteral(-1)) ? KEEP_CHARACTER : fallback;
+    }
     if (argument.type().isCharacter()) {
-      return argument;
+      return choose("<>", argument, KEEP_CHARACTER, argument, fallback);
     }
-    if (argument instanceof Expression.Literal literal && literal.value() instanceof Long code) {
-      if (code < 0) {
-        return KEEP_CHARACTER;
-      }
-      if (masksIntegers) {
-        return stringLiteral(String.valueOf(code % 10));
-      }
-      return stringLiteral(Character.toString((int) (code & 0xFFFF)));
-    }
-    if (argument instanceof Expression.Cast cast
-        && cast.input() instanceof Expression.Literal literal
-        && literal.value() instanceof Long code) {
-      return replacementAsString(new Expression.Literal(INT, code), masksIntegers);
-    }
-    return new Expression.Special(
-        Form.CASE,
-        STRING,
-        List.of(
-            new Expression.Call("<", DataType.BOOLEAN, List.of(argument, intLiteral(0))),
-            KEEP_CHARACTER,
-            masksIntegers
-                ? new Expression.Cast(argument, STRING)
-                : new Expression.Call(
-                    "chr", STRING, List.of(new Expression.Cast(argument, DataType.BIGINT)))));
+    Expression character =
+        masksIntegers
+            ? new Expression.Cast(argument, STRING)
+            : new Expression.Call(
+                "chr", STRING, List.of(new Expression.Cast(argument, DataType.BIGINT)));
+    Expression replacement = replacementAsString(character, fallback, masksIntegers);
+    return isConstant(argument)
+        ? choose("=", argument, intLiteral(-1), KEEP_CHARACTER, replacement)
+        : replacement;
+  }
+
+  /** Returns {@code CASE WHEN a operator b THEN ifTrue ELSE otherwise END}. */
+  private static Expression choose(
+      String operator, Expression a, Expression b, Expression ifTrue, Expression otherwise) {
+    Expression condition = new Expression.Call(operator, DataType.BOOLEAN, List.of(a, b));
+    return new Expression.Special(Form.CASE, STRING, List.of(condition, ifTrue, otherwise));
   }
 
   private static KernelRule maskKernelRule(String method) {

@@ -76,6 +76,10 @@ public final class MaskKernels {
       if (i < maskEnd) {
         int c = Utf8.decode(valid.data, i, end);
         int replacement = replacements[classOf(c)];
+        if (replacement == KEEP_UNCHANGED && !Character.isBmpCodePoint(c)) {
+          // Hive takes such a letter or digit for two other characters.
+          replacement = replacements[3];
+        }
         result.appendCodePoint(replacement == KEEP_UNCHANGED ? c : replacement);
         i += Utf8.encodedLength(c);
       }
@@ -143,8 +147,9 @@ public final class MaskKernels {
       ByteRange other,
       ByteRange integerDigit,
       BytesBuilder result) {
-    int from = Math.max(0, Utf8.countCharacters(text) - clampToNonNegativeInt(n));
-    maskRange(text, from, Integer.MAX_VALUE, upper, lower, digit, other, result);
+    ByteRange valid = Utf8.toWellFormed(text);
+    int from = Math.max(0, Utf8.countCharacters(valid) - clampToNonNegativeInt(n));
+    maskRange(valid, from, Integer.MAX_VALUE, upper, lower, digit, other, result);
   }
 
   public static void maskShowFirstN(
@@ -156,8 +161,8 @@ public final class MaskKernels {
       ByteRange other,
       ByteRange integerDigit,
       BytesBuilder result) {
-    maskRange(
-        text, clampToNonNegativeInt(n), Integer.MAX_VALUE, upper, lower, digit, other, result);
+    int from = countShown(Utf8.toWellFormed(text), n, true);
+    maskRange(text, from, Integer.MAX_VALUE, upper, lower, digit, other, result);
   }
 
   public static void maskShowLastN(
@@ -169,8 +174,26 @@ public final class MaskKernels {
       ByteRange other,
       ByteRange integerDigit,
       BytesBuilder result) {
-    int to = Math.max(0, Utf8.countCharacters(text) - clampToNonNegativeInt(n));
-    maskRange(text, 0, to, upper, lower, digit, other, result);
+    ByteRange valid = Utf8.toWellFormed(text);
+    int to = Utf8.countCharacters(valid) - countShown(valid, n, false);
+    maskRange(valid, 0, to, upper, lower, digit, other, result);
+  }
+
+  /**
+   * Returns how many characters at one end of a text fit into {@code n} units of UTF-16. Hive
+   * counts such units, so it shows only two emoji for an {@code n} of 4.
+   */
+  private static int countShown(ByteRange valid, long n, boolean atStart) {
+    int count = 0;
+    long units = 0;
+    for (int i = 0; i < valid.length && units < n; i++) {
+      byte b = valid.at(atStart ? i : valid.length - 1 - i);
+      if (!Utf8.isContinuationByte(b)) {
+        units += (b & 0xF0) == 0xF0 ? 2 : 1;
+        count += units <= n ? 1 : 0;
+      }
+    }
+    return count;
   }
 
   /** Implements mask_hash: appends the SHA-256 digest of the text in hexadecimal digits. */

@@ -121,6 +121,9 @@ final class TextKernelsTest {
                         ? 1
                         : type == Character.DECIMAL_DIGIT_NUMBER ? 2 : 3]
                 .toString();
+        if (replacement.isEmpty() && masked[k] > Character.MAX_VALUE) {
+          replacement = by[3].toString();
+        }
         masked[k] = replacement.isEmpty() ? masked[k] : replacement.codePointAt(0);
       }
       int cut = Math.max(0, Math.min(n, masked.length));
@@ -128,8 +131,11 @@ final class TextKernelsTest {
       assertEquals(
           encode(new String(masked, 0, cut) + new String(characters, cut, rest)),
           run(out -> MaskKernels.maskFirstN(text, n, by[0], by[1], by[2], by[3], by[0], out)));
+      while (cut > 0 && new String(characters, 0, cut).length() > n) {
+        cut--;
+      }
       assertEquals(
-          encode(new String(characters, 0, cut) + new String(masked, cut, rest)),
+          encode(new String(characters, 0, cut) + new String(masked, cut, masked.length - cut)),
           run(out -> MaskKernels.maskShowFirstN(text, n, by[0], by[1], by[2], by[3], by[0], out)));
     }
   }
