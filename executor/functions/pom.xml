@@ -45,10 +45,20 @@
     <!-- Hive's registry of functions wants both before it converts an argument of an old UDAF -->
     <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-math3</artifactId><scope>runtime</scope></dependency>
+    <!-- a test compares Nyala's functions with Hive's classes, whose session needs commons-io -->
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-semantics</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- as for a worker: Hive reads a private field of URI -->
+          <argLine>@{nyala.test.coverage} ${nyala.test.argLine} --add-opens=java.base/java.net=ALL-UNNAMED</argLine>
+        </configuration>
+      </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
