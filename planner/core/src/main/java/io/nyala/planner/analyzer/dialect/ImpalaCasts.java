@@ -58,7 +58,10 @@ final class ImpalaCasts {
   }
 
   static RexNode checkedDecimal(Invocation call, RexNode value, DataType type) {
-    return required(call, call.cast(value, type), value);
+    // Hive's cast accepts no line break around the digits.
+    RexNode number =
+        Invocation.typeOf(value).isCharacter() ? call.call("trim", value, " \t\n\r") : value;
+    return required(call, call.cast(number, type), value);
   }
 
   /** Makes a conversion fail if its result is NULL although its input is not. */
