@@ -55,7 +55,7 @@ final class ValueDomains {
     1e7,
     1e-4,
     1e10,
-    1e23,
+    Double.parseDouble("1e23"),
     -1e38,
     1e300,
     Double.MIN_VALUE,
