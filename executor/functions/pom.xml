@@ -56,7 +56,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- as for a worker: Hive reads a private field of URI -->
-          <argLine>@{nyala.test.coverage} ${nyala.test.argLine} --add-opens=java.base/java.net=ALL-UNNAMED</argLine>
+          <argLine>@{nyala.test.coverage} ${nyala.test.argLine} --add-opens=java.base/java.net=ALL-UNNAMED -Dfile.encoding=UTF-8</argLine>
         </configuration>
       </plugin>
       <plugin>

@@ -325,6 +325,15 @@ final class AcceptedDifferences {
                       && m.nyala() != null
                       && m.hasText(text -> text.trim().matches("[-\\d]+T[\\d:.]+Z"))),
           value(
+              ANY,
+              "`'2000-10-10T13:55:36'` as TIMESTAMP WITH LOCAL TIME ZONE",
+              "NULL",
+              "that time, as for a TIMESTAMP",
+              m ->
+                  m.hive() == null
+                      && m.toString().contains("timestamp with local time zone")
+                      && m.hasText(text -> text.trim().matches("[-\\d]+T[\\d:.]+Z?"))),
+          value(
               "+ -",
               "months added across October 1582",
               "ten days off",
