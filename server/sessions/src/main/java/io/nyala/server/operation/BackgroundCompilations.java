@@ -98,9 +98,10 @@ final class BackgroundCompilations {
       return false;
     }
     operation.setResultSetExpected(returnsRows.get());
-    runningCompilations.put(operation.session(), compilation);
-    var unused =
-        compilation.thenRun(() -> runningCompilations.remove(operation.session(), compilation));
+    // KILL QUERY passes a running compilation, for which later statements must still wait.
+    CompletableFuture<?> all =
+        runningCompilations.merge(operation.session(), compilation, CompletableFuture::allOf);
+    var unused = all.thenRun(() -> runningCompilations.remove(operation.session(), all));
     return true;
   }
 

@@ -149,6 +149,20 @@ final class BackgroundCompilationsTest {
   }
 
   @Test
+  void aKillWithAnEarlyHandleLetsNoLaterStatementPass() throws InterruptedException {
+    Operation unused = start(session, "select slow");
+    Operation kill = start(session, "kill query 'slow'");
+    operations.cancel(kill);
+    interrupted.await();
+    CompletableFuture<Operation> next =
+        CompletableFuture.supplyAsync(() -> start(session, "use d"));
+    start(openSession(), "select 1").awaitRowsOrEnd(LONG);
+    release.countDown();
+    next.join().awaitRowsOrEnd(LONG);
+    assertThat(compiled).containsExactly("select 1", "select slow", "use d");
+  }
+
+  @Test
   void aRetriedRequestGetsTheHandleToo() {
     StatementRequest request = new StatementRequest("select slow", Map.of(), true, LONG, 7);
     assertThat(operations.execute(session, request)).isSameAs(operations.execute(session, request));
