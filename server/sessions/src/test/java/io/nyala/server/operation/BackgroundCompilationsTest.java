@@ -54,6 +54,7 @@ final class BackgroundCompilationsTest {
   private final CountDownLatch entered = new CountDownLatch(1);
   private final CountDownLatch release = new CountDownLatch(1);
   private final CountDownLatch interrupted = new CountDownLatch(1);
+  private final CompletableFuture<Boolean> lateKill = new CompletableFuture<>();
   private final List<String> compiled = new CopyOnWriteArrayList<>();
   private final OperationService operations =
       new OperationService(
@@ -83,6 +84,9 @@ final class BackgroundCompilationsTest {
         interrupted.countDown();
         throw new NyalaException(ErrorCode.CANCELED, "interrupted", e);
       }
+    }
+    if (text.contains("'late'")) {
+      lateKill.join();
     }
     if (text.contains("missing")) {
       throw new NyalaException(ErrorCode.TABLE_NOT_FOUND, "Table not found");
@@ -151,15 +155,15 @@ final class BackgroundCompilationsTest {
   @Test
   void aKillWithAnEarlyHandleLetsNoLaterStatementPass() throws InterruptedException {
     Operation unused = start(session, "select slow");
-    Operation kill = start(session, "kill query 'slow'");
-    operations.cancel(kill);
-    interrupted.await();
+    Operation kill = start(session, "kill query 'late'");
+    lateKill.complete(true);
+    kill.awaitRowsOrEnd(LONG);
     CompletableFuture<Operation> next =
         CompletableFuture.supplyAsync(() -> start(session, "use d"));
     start(openSession(), "select 1").awaitRowsOrEnd(LONG);
     release.countDown();
     next.join().awaitRowsOrEnd(LONG);
-    assertThat(compiled).containsExactly("select 1", "select slow", "use d");
+    assertThat(compiled).containsExactly("kill query 'late'", "select 1", "select slow", "use d");
   }
 
   @Test
