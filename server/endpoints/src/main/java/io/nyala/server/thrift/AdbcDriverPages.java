@@ -8,6 +8,7 @@ import io.nyala.server.takeover.read.ContinuableRead.PageRequest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import org.apache.hive.service.rpc.thrift.TProtocolVersion;
 
 /**
  * Sizes the pages for the ADBC driver {@code adbc-drivers/hiveserver2}, which Power BI uses. That
@@ -15,9 +16,9 @@ import java.util.concurrent.Semaphore;
  *
  * <ul>
  *   <li>It fetches the result of a metadata call only once. It therefore gets all rows in one page.
- *   <li>It can take a short page of a query for the last page. Older versions do that by default,
- *       newer ones with the option {@code batch_size_stop_condition}. The calls do not show which
- *       rule applies, so each page but the last is full.
+ *   <li>In its modes for Impala and Spark, versions before December 2025 take a short page of a
+ *       query for the last page. The calls do not show the version, so each page but the last is
+ *       full. The mode for Hive expects short pages, because HiveServer2 limits their rows too.
  * </ul>
  *
  * <p>An instance serves one call at a time. Successive calls may use different threads.
@@ -33,6 +34,9 @@ final class AdbcDriverPages {
    * Marks the driver's sessions. A setting also reaches a coordinator that takes a session over.
    */
   private static final String SESSION_KEY = "adbc.full.pages";
+
+  private static final String ALL_RESULTS = "true";
+  private static final String ONLY_LISTS = "lists";
 
   /**
    * A page is read from disk and encoded on the heap, which also holds other results and unsent
@@ -70,10 +74,14 @@ final class AdbcDriverPages {
     return new Semaphore((int) Math.max(1, count), /* fair= */ true);
   }
 
-  /** Returns the settings for a session whose client has sent {@link #DRIVER_FIELD_ID}. */
-  static Map<String, String> mark(Map<String, String> settings) {
+  /**
+   * Returns the settings for a session whose client has sent {@link #DRIVER_FIELD_ID}. Only the
+   * driver's mode for Hive asks for the protocol V11.
+   */
+  static Map<String, String> mark(Map<String, String> settings, TProtocolVersion protocol) {
+    boolean isModeForHive = protocol == TProtocolVersion.HIVE_CLI_SERVICE_PROTOCOL_V11;
     Map<String, String> marked = new HashMap<>(settings);
-    marked.put(SESSION_KEY, "true");
+    marked.put(SESSION_KEY, isModeForHive ? ONLY_LISTS : ALL_RESULTS);
     return marked;
   }
 
@@ -82,11 +90,12 @@ final class AdbcDriverPages {
    * #releasePermit} when the reply is encoded, or the call has failed or is suspended.
    */
   ResultPage fetch(FetchPositionExchange rows, Operation operation, PageRequest request) {
-    if (!operation.session().settings().get(SESSION_KEY).orElse("").equals("true")) {
+    String mode = operation.session().settings().get(SESSION_KEY).orElse("");
+    boolean isQuery = operation.kind() == OperationKind.STATEMENT;
+    if (!mode.equals(ALL_RESULTS) && (isQuery || !mode.equals(ONLY_LISTS))) {
       return rows.fetch(operation, request);
     }
-    FullPages pages =
-        operation.kind() == OperationKind.STATEMENT ? ofQuery(request.maxRows()) : WHOLE_LISTING;
+    FullPages pages = isQuery ? ofQuery(request.maxRows()) : WHOLE_LISTING;
     operation.requireFullPages(pages);
     permits.acquireUninterruptibly(); // a call that waits for rows holds no permit
     hasPermit = true;

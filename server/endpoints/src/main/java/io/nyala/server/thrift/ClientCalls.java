@@ -411,7 +411,7 @@ sealed class ClientCalls extends MetadataCalls permits ImpalaPortCalls {
           openedSession,
           () ->
               SessionConfiguration.apply(
-                  openedSession, configuration, initialSettings(), metadata));
+                  openedSession, configuration, initialSettings(clientProtocol), metadata));
       handleResolver.shareForTakeover(session, configuration);
       response.setStatus(Statuses.success());
       response.setServerProtocolVersion(

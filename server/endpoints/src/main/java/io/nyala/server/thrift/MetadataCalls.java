@@ -30,6 +30,7 @@ import org.apache.hive.service.rpc.thrift.TGetTablesResp;
 import org.apache.hive.service.rpc.thrift.TGetTypeInfoReq;
 import org.apache.hive.service.rpc.thrift.TGetTypeInfoResp;
 import org.apache.hive.service.rpc.thrift.TOperationHandle;
+import org.apache.hive.service.rpc.thrift.TProtocolVersion;
 import org.apache.hive.service.rpc.thrift.TSessionHandle;
 import org.apache.hive.service.rpc.thrift.TStatus;
 import org.jspecify.annotations.Nullable;
@@ -79,8 +80,10 @@ abstract class MetadataCalls implements TCLIService.Iface {
   }
 
   /** Returns the settings that the port and the kind of client give a new session. */
-  Map<String, String> initialSettings() {
-    return hasFieldOfAdbcDriver ? AdbcDriverPages.mark(settingsOfPort()) : settingsOfPort();
+  Map<String, String> initialSettings(TProtocolVersion protocol) {
+    return hasFieldOfAdbcDriver
+        ? AdbcDriverPages.mark(settingsOfPort(), protocol)
+        : settingsOfPort();
   }
 
   /** Returns the answer to GetLog: the next lines of the log, as FetchResults would send them. */

@@ -116,12 +116,15 @@ final class AdbcDriverPagesTest {
   }
 
   @Test
-  void theDriverGetsAdbcDriverPagesButPagesOfQueriesOnThePortForHive() throws TException {
+  void theModeForHiveGetsWholeListsAndOrdinaryPagesOfQueries() throws TException {
     ImpalaClient client = new ImpalaClient(first.calls, "alice");
     client.openSessionOfPowerBi(HIVE_CLI_SERVICE_PROTOCOL_V11);
     assertThat(names(fetch(client, listTables(client, "sales"), 50_000))).hasSize(TABLE_COUNT);
-    TFetchResultsResp page = fetch(client, client.run("rows 25"), 10);
-    assertThat(page.getResults().getColumns().get(0).getI64Val().getValues()).hasSize(10);
+    TOperationHandle query = client.run("rows " + Integer.MAX_VALUE);
+    List<Long> page = numbers(fetch(client, query, Integer.MAX_VALUE));
+    assertThat(page).startsWith(0L, 1L);
+    assertThat(numbers(fetch(client, query, Integer.MAX_VALUE))).startsWith((long) page.size());
+    client.hive.CloseOperation(new TCloseOperationReq(query));
   }
 
   @Test
@@ -142,7 +145,7 @@ final class AdbcDriverPagesTest {
   @EnumSource(
       value = TProtocolVersion.class,
       mode = EnumSource.Mode.MATCH_ALL,
-      names = ".*_V(7|10|11)")
+      names = ".*_V(7|10)")
   void onlyTheLastPageOfAQueryIsShort(TProtocolVersion protocol) throws TException {
     ImpalaClient client = new ImpalaClient(first.calls.forImpalaClients(), "alice");
     client.openSessionOfPowerBi(protocol);
