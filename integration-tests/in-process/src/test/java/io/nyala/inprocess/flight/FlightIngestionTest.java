@@ -239,6 +239,21 @@ final class FlightIngestionTest {
   }
 
   @Test
+  void aStreamMustHaveTheAnnouncedNumberOfRows() throws Exception {
+    String row = "SELECT 2 AS id, 'new' AS name";
+    for (String count : List.of("0", "2", "-1", "one", "", "9".repeat(30))) {
+      for (TableDefinitionOptions mode : List.of(CREATE, APPEND, REPLACE)) {
+        String table = mode.equals(CREATE) ? "never" : "kept";
+        var options = new ExecuteIngestOptions(table, mode, null, null, Map.of("rows", count));
+        assertFails(
+            FlightStatusCode.INVALID_ARGUMENT, "option rows", () -> ingest(options, row, admin));
+      }
+    }
+    var options = new ExecuteIngestOptions("counted", CREATE, null, null, Map.of("rows", "1"));
+    assertThat(ingest(options, row, admin)).isEqualTo(1);
+  }
+
+  @Test
   void policiesApplyBeforeAndAfterAReplacement() throws Exception {
     server.policies.allow("alice", AccessAction.UPDATE, "sales/orders");
     String row = "SELECT 1 AS id, 'r' AS region, 1 AS amount, '9' AS card";

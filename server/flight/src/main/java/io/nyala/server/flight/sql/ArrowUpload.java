@@ -12,9 +12,12 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression.Literal;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.apache.arrow.flight.FlightStream;
 import org.apache.arrow.flight.sql.impl.FlightSql.CommandStatementIngest;
+import org.apache.arrow.flight.sql.impl.FlightSql.CommandStatementIngest.TableDefinitionOptions.TableExistsOption;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +26,20 @@ import org.jspecify.annotations.Nullable;
  * this object before Arrow releases the vectors. Thread-safe.
  */
 final class ArrowUpload implements UploadedRows, AutoCloseable {
+  /** The option with which a client announces how many rows it will send. */
+  private static final String ROWS_OPTION = "rows";
+
+  /**
+   * The user agents of Arrow's clients for Go, which ADBC's driver uses, and for Java. They leave a
+   * stream unfinished if its source fails. pyarrow ends it normally, even after an exception.
+   */
+  private static final Pattern ENDS_ONLY_WHOLE_STREAMS = Pattern.compile("\\bgrpc-(go/|java-)");
+
   private final List<Column> columns;
+  private final OptionalLong announcedRows;
+
+  @GuardedBy("this")
+  private long receivedRows;
 
   /** Null after {@link #close}. */
   @GuardedBy("this")
@@ -39,7 +55,8 @@ final class ArrowUpload implements UploadedRows, AutoCloseable {
   private volatile Optional<String> refusal = Optional.empty();
 
   /** Waits for the first batch. Waiting for the schema would never end if the client sends none. */
-  ArrowUpload(FlightStream stream) {
+  ArrowUpload(FlightStream stream, OptionalLong announcedRows) {
+    this.announcedRows = announcedRows;
     this.stream = stream;
     this.firstResult = Optional.of(stream.next());
     if (!stream.hasRoot() || stream.getSchema().getFields().isEmpty()) {
@@ -75,9 +92,11 @@ final class ArrowUpload implements UploadedRows, AutoCloseable {
     if (!command.getTransactionId().isEmpty()) {
       throw FlightErrors.noTransactions();
     }
-    if (command.getOptionsCount() > 0) {
+    List<String> unknown =
+        command.getOptionsMap().keySet().stream().filter(key -> !key.equals(ROWS_OPTION)).toList();
+    if (!unknown.isEmpty()) {
       throw FlightErrors.notSupported(
-          "the options " + command.getOptionsMap().keySet() + " of an ingestion",
+          "the options " + unknown + " of an ingestion",
           "To choose a format or properties, run CREATE TABLE, and then append.");
     }
     if (!MetadataCommands.isOurCatalog(command.getCatalog())) {
@@ -113,6 +132,30 @@ final class ArrowUpload implements UploadedRows, AutoCloseable {
     return rows -> new RowUpload(table, command.getTemporary(), creates, existing, rows);
   }
 
+  /**
+   * Returns the number of rows that the command announces. A replacement needs this number if the
+   * client could end a stream that lacks rows, because the table would then lose its old rows.
+   */
+  static OptionalLong announcedRows(CommandStatementIngest command, String userAgent) {
+    String text = command.getOptionsMap().get(ROWS_OPTION);
+    if (text != null) {
+      if (!text.matches("[0-9]{1,18}")) {
+        throw FlightErrors.malformed(
+            "Set the option rows of the ingestion to the number of rows that you send.");
+      }
+      return OptionalLong.of(Long.parseLong(text));
+    }
+    if (command.getTableDefinitionOptions().getIfExists()
+            == TableExistsOption.TABLE_EXISTS_OPTION_REPLACE
+        && !ENDS_ONLY_WHOLE_STREAMS.matcher(userAgent).find()) {
+      throw FlightErrors.malformed(
+          "This client may end its stream normally after a failure, and the table would then lose"
+              + " rows. To replace a table, set the option rows of the ingestion to the number of"
+              + " rows that you send, or use ADBC's driver.");
+    }
+    return OptionalLong.empty();
+  }
+
   @Override
   public List<Column> columns() {
     return columns;
@@ -120,6 +163,23 @@ final class ArrowUpload implements UploadedRows, AutoCloseable {
 
   @Override
   public synchronized boolean nextBatch() {
+    if (loadBatch()) {
+      receivedRows += batchSize();
+      return true;
+    }
+    if (announcedRows.orElse(receivedRows) != receivedRows) {
+      throw FlightErrors.malformed(
+          "Nothing was written, because the option rows announced "
+              + announcedRows.getAsLong()
+              + " rows, but the stream ended after "
+              + receivedRows
+              + ".");
+    }
+    return false;
+  }
+
+  @GuardedBy("this")
+  private boolean loadBatch() {
     FlightStream open = requireOpen();
     Optional<Boolean> known = firstResult;
     firstResult = Optional.empty();

@@ -1,6 +1,7 @@
 package io.nyala.server.flight.sql;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -32,11 +33,13 @@ final class SessionHeaders implements FlightServerMiddleware {
   private final Optional<SessionCookie> cookie;
   private final Map<String, String> options = new TreeMap<>();
   private final Supplier<String> newId;
+  private final String userAgent;
   private volatile @Nullable ClientSession session;
   private volatile boolean isSessionClosed;
 
   SessionHeaders(CallHeaders headers, Supplier<String> newId) {
     this.newId = newId;
+    this.userAgent = Objects.requireNonNullElse(headers.get("user-agent"), "");
     Iterable<String> cookies = headers.getAll("cookie");
     Matcher match = COOKIE.matcher(cookies == null ? "" : String.join("; ", cookies));
     this.cookie =
@@ -56,6 +59,10 @@ final class SessionHeaders implements FlightServerMiddleware {
 
   Optional<SessionCookie> cookie() {
     return cookie;
+  }
+
+  String userAgent() {
+    return userAgent;
   }
 
   /** Returns the headers that are session options. */

@@ -293,7 +293,9 @@ public final class SqlProducer extends NoOpFlightSqlProducer implements PortObse
     }
     Optional<CommandStatementIngest> ingestion = as(command, CommandStatementIngest.class);
     if (ingestion.isPresent()) {
-      return OptionalLong.of(statements.ingest(sessions.session(context), ingestion.get(), values));
+      String userAgent = SessionHeaders.of(context).userAgent();
+      return OptionalLong.of(
+          statements.ingest(sessions.session(context), ingestion.get(), values, userAgent));
     }
     Optional<CommandPreparedStatementUpdate> update =
         as(command, CommandPreparedStatementUpdate.class);

@@ -84,10 +84,12 @@ record StatementCalls(ProducerServices services) {
   }
 
   /** Runs a bulk ingestion to its end, and returns the number of written rows. */
-  long ingest(Session session, CommandStatementIngest command, FlightStream stream) {
+  long ingest(
+      Session session, CommandStatementIngest command, FlightStream stream, String userAgent) {
     Function<UploadedRows, RowUpload> request =
         ArrowUpload.parse(command, session.currentDatabase());
-    try (ArrowUpload rows = new ArrowUpload(stream)) {
+    try (ArrowUpload rows =
+        new ArrowUpload(stream, ArrowUpload.announcedRows(command, userAgent))) {
       requireCallIsOpen();
       Operation operation = services.uploads().start(session, request.apply(rows));
       try {
