@@ -71,12 +71,33 @@ final class SiteModel {
     if (table.kind != ModelKind.EXTERNAL) {
       purgedDirectories.addAll(table.directories.values());
     }
+    for (String partition : table.dataPartitions()) {
+      if (liesInGuest(table, partition)) {
+        purgedDirectories.remove(table.directories.get(partition));
+        leaveFiles(table, partition);
+      }
+    }
     abandonedDirectories.addAll(table.directories.values());
     if (table.kind.isTransactional()) {
       formerlyTransactional.add(name);
     }
     tables.remove(name);
     detachViews(name);
+  }
+
+  /**
+   * Returns whether a partition lies in another table's directory within its own table's directory.
+   * DROP TABLE keeps such a directory whole.
+   */
+  private boolean liesInGuest(ModelTable table, String partition) {
+    String directory = table.directories.get(partition);
+    String home = table.directories.get(ModelTable.WHOLE);
+    return directory != null
+        && home != null
+        && tables.values().stream()
+            .filter(other -> !other.equals(table))
+            .flatMap(other -> other.directories.values().stream())
+            .anyMatch(guest -> isWithin(directory, guest) && isWithin(guest, home));
   }
 
   /** Notes that a partition is dropped, with its files unless the table is external. */
