@@ -192,6 +192,11 @@ public final class LocalMetastore implements AutoCloseable {
     transactions.setWrites(table, visible);
   }
 
+  /** Releases the locks outside of transactions, as a time limit does. */
+  public synchronized void expireLocks() {
+    locks.removeAll(0);
+  }
+
   /** Aborts the transactions of all writers, as an administrator or a time limit does. */
   public synchronized void abortWriters() {
     transactions.abortWriters();

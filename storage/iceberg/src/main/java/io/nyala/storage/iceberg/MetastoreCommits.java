@@ -1,6 +1,7 @@
 package io.nyala.storage.iceberg;
 
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep;
@@ -28,6 +29,7 @@ import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.exceptions.CommitStateUnknownException;
 import org.apache.thrift.TException;
 
 /**
@@ -88,9 +90,44 @@ public final class MetastoreCommits {
             catalog.runWithTableUpdateLock(
                 name, () -> storeReplacement(caller, name, replacement, parameterEdit, needsLock));
     if (needsLock) {
-      runWithExclusiveLock(caller, name, change);
+      runWithExclusiveLock(
+          caller,
+          name,
+          () -> {
+            change.run();
+            requireNoCommitWasReplaced(name);
+          });
     } else {
       change.run();
+    }
+  }
+
+  /**
+   * Reports a commit whose lock was lost between its last check and the metastore's answer. Unless
+   * the metastore checks commits, another writer may have committed in that time.
+   */
+  private void requireNoCommitWasReplaced(TableName name) {
+    boolean isLockLost = false;
+    try {
+      locks.requireThreadStillHoldsLocks();
+    } catch (NyalaException e) { // Any other failure says nothing about the lock.
+      isLockLost = e.code() == ErrorCode.TRANSACTION_ABORTED;
+    }
+    if (isLockLost && !mayRelyOnCondition(name)) {
+      throw new CommitStateUnknownException(
+          new NyalaException(
+              ErrorCode.OUTCOME_UNKNOWN,
+              "The table's lock was lost during the commit, and this metastore does not check"
+                  + " commits. The commit can have replaced those that other writers made"
+                  + " meanwhile. Compare the table's history with their jobs"));
+    }
+  }
+
+  private boolean mayRelyOnCondition(TableName name) {
+    try {
+      return alwaysChecksExpectedMetadataFile && !catalog.isHive3(name.database());
+    } catch (NyalaException e) { // The caller would take this error for a failed commit.
+      return false;
     }
   }
 
