@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.server.testing.LocalMetastore;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -53,6 +54,10 @@ final class PruningLab implements AutoCloseable {
                 "nyala.storage.cache.bytes", "0",
                 "nyala.catalog.listing.freshness", "0"));
     admin = server.client(TestAccessControl.ADMIN, policies);
+  }
+
+  LocalMetastore metastore() {
+    return server.metastore();
   }
 
   LocalServer.Client client(String user) {

@@ -43,6 +43,7 @@ import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.BucketFileNames;
+import io.nyala.storage.partition.BucketVerification;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
@@ -130,6 +131,7 @@ final class TableExport implements CompiledStatement {
     boolean rewritesRows =
         table.has(TableCapability.ROW_CHANGES)
             || !partitionsHaveFormatOfTable()
+            || partitions.stream().anyMatch(each -> BucketVerification.isInDoubt(table, each))
             || !mayCopyFilesUnchanged();
     if (rewritesRows && SerdeClasses.isRegex(table.storage())) {
       throw new NyalaException(

@@ -63,7 +63,14 @@ public final class BucketFileNames {
     return hasReliableBucketNumbers(table, partition, files, file -> bucketOf(file.name()));
   }
 
-  /** Does the same check for files whose names have another form. */
+  /** Returns whether a query may choose or pair a partition's files by their bucket numbers. */
+  public static boolean mayRelyOnBuckets(
+      TableSnapshot table, PartitionSnapshot partition, List<DataFile> files) {
+    return hasReliableBucketNumbers(table, partition, files)
+        && !BucketVerification.isInDoubt(table, partition);
+  }
+
+  /** Does the check of the bucket numbers for files whose names have another form. */
   public static boolean hasReliableBucketNumbers(
       TableSnapshot table,
       PartitionSnapshot partition,

@@ -151,8 +151,7 @@ public class PinnedPlainTables implements PinnedTables {
         requireReadable(table, partitions.get(i).storage());
       }
       boolean hasReliableBuckets =
-          mayUseBucketNames
-              && BucketFileNames.hasReliableBucketNumbers(table, partition, files.get(i));
+          mayUseBucketNames && BucketFileNames.mayRelyOnBuckets(table, partition, files.get(i));
       Set<String> lzoIndexes =
           files.get(i).stream()
               .map(DataFile::path)

@@ -254,8 +254,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
     List<PartitionSnapshot> partitions = partitions(table, ids);
     List<List<DataFile>> filesOfPartitions = files(table, partitions);
     for (int i = 0; i < partitions.size(); i++) {
-      if (!BucketFileNames.hasReliableBucketNumbers(
-          table, partitions.get(i), filesOfPartitions.get(i))) {
+      if (!BucketFileNames.mayRelyOnBuckets(table, partitions.get(i), filesOfPartitions.get(i))) {
         return false;
       }
     }

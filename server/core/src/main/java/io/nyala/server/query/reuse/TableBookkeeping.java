@@ -24,6 +24,7 @@ final class TableBookkeeping {
           "previous_metadata_location",
           "current-snapshot-",
           "snapshot-count",
+          "nyala.buckets.verified",
           "nyala.commit",
           "nyala.marks",
           "spark.sql.statistics.",

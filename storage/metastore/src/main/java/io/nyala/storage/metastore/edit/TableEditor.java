@@ -26,6 +26,7 @@ import io.nyala.storage.metastore.model.SharingMark;
 import io.nyala.storage.metastore.model.SparkDefinitions;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
 import io.nyala.storage.partition.BucketFileNames;
+import io.nyala.storage.partition.BucketVerification;
 import io.nyala.storage.partition.PartitionNames;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -438,6 +439,11 @@ public final class TableEditor {
     table.setParameters(
         withModifyingUserAndTime(
             table.getParameters(), SparkDefinitions.staysUnmarked(before, table) ? "" : user));
+    if (table.isSetSd() && table.getSd().getNumBuckets() > 0) {
+      BucketVerification.afterChange(
+              MetastoreObjects.table(before, 0), MetastoreObjects.table(table, 0))
+          .ifPresent(definition -> table.putToParameters(BucketVerification.PARAMETER, definition));
+    }
     if (TransactionalType.of(table.getParameters()) != TransactionalType.NONE
         && causesStatisticsRewrite(before, table)) {
       table.setParameters(withoutAccuracyMark(table.getParameters()));

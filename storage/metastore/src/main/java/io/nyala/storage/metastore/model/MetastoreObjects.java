@@ -22,6 +22,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeNameParser;
 import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.partition.BucketFileNames;
+import io.nyala.storage.partition.BucketVerification;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
 import io.nyala.storage.rcfile.RcFileTypeChanges;
@@ -271,18 +272,22 @@ public final class MetastoreObjects {
 
   /**
    * Returns the partition's parameters, plus the marker {@code BUCKETS_ALTERED} if its bucketing
-   * differs from the table's current bucketing.
+   * differs from the table's current bucketing, or the parameter of {@link BucketVerification}.
    */
   private static Map<String, String> partitionParameters(TableSnapshot table, Partition partition) {
     Map<String, String> parameters =
         partition.getParameters() == null
             ? Map.of()
             : StorageFormats.withoutNullEntries(partition.getParameters());
-    if (table.buckets().isEmpty() || hasSameBucketing(table.buckets().get(), partition.getSd())) {
+    if (table.buckets().isEmpty()) {
       return parameters;
     }
     Map<String, String> marked = new HashMap<>(parameters);
-    marked.put(BucketFileNames.BUCKETS_ALTERED_PARAMETER, "true");
+    if (!hasSameBucketing(table.buckets().get(), partition.getSd())) {
+      marked.put(BucketFileNames.BUCKETS_ALTERED_PARAMETER, "true");
+    }
+    BucketVerification.ofPartition(table, partition.getCreateTime())
+        .ifPresent(definition -> marked.put(BucketVerification.PARAMETER, definition));
     return marked;
   }
 

@@ -9,6 +9,7 @@ import io.nyala.storage.acid.TransactionalDataFile;
 import io.nyala.storage.acid.TransactionalFileFinder;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.BucketFileNames;
+import io.nyala.storage.partition.BucketVerification;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.plain.PinnedPlainTables;
 import io.nyala.storage.snapshot.QuerySnapshot;
@@ -94,6 +95,7 @@ final class PinnedAcidTables extends PinnedPlainTables {
             : file -> BucketFileNames.bucketOf(file.name());
     List<DataFile> dataFiles = files.stream().map(TransactionalDataFile::file).toList();
     if (!BucketFileNames.hasReliableBucketing(table)
+        || BucketVerification.isInDoubt(table, partition)
         || !BucketFileNames.hasReliableBucketNumbers(table, partition, dataFiles, bucketOf)) {
       return files;
     }

@@ -1,0 +1,78 @@
+package io.nyala.storage.partition;
+
+import io.nyala.spi.catalog.BucketSpec;
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableSnapshot;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.StringJoiner;
+
+/**
+ * Decides whether another engine may have changed a table's buckets after its rows were written.
+ * Hive permits such a change, and records only that some ALTER TABLE has happened. After each of
+ * its own changes, Nyala records the definition that the rows are known to follow.
+ */
+public final class BucketVerification {
+  /**
+   * The parameter that holds the definition which all rows follow. A user sets it to {@code true}
+   * to confirm the current definition. The snapshot of a partition has it if the partition is newer
+   * than the table's last change.
+   */
+  public static final String PARAMETER = "nyala.buckets.verified";
+
+  private static final String ALTER_TIME_PARAMETER = "last_modified_time";
+
+  /** HiveServer2's clock dates a change, and the metastore's a partition. Kerberos allows this. */
+  private static final long MAX_CLOCK_SKEW_SECONDS = 300;
+
+  private BucketVerification() {}
+
+  /** Returns whether some rows of a table may follow other buckets than its current ones. */
+  public static boolean isInDoubt(TableSnapshot table) {
+    String verified = table.parameters().get(PARAMETER);
+    return table.buckets().isPresent()
+        && (verified == null
+            ? table.parameters().containsKey(ALTER_TIME_PARAMETER)
+            : !verified.equals(definitionOf(table)));
+  }
+
+  /** Returns whether the rows of a partition may follow other buckets than the table's. */
+  public static boolean isInDoubt(TableSnapshot table, PartitionSnapshot partition) {
+    return isInDoubt(table) && !definitionOf(table).equals(partition.parameters().get(PARAMETER));
+  }
+
+  /** Returns the parameter for a partition that is exempt from the doubt about its table. */
+  public static Optional<String> ofPartition(TableSnapshot table, long createdSeconds) {
+    String altered = table.parameters().getOrDefault(ALTER_TIME_PARAMETER, "");
+    return isInDoubt(table)
+            && altered.matches("[0-9]{1,12}")
+            && createdSeconds > Long.parseLong(altered) + MAX_CLOCK_SKEW_SECONDS
+        ? Optional.of(definitionOf(table))
+        : Optional.empty();
+  }
+
+  /** Returns the parameter that a change by Nyala must store; empty if it stays as it is. */
+  public static Optional<String> afterChange(TableSnapshot before, TableSnapshot after) {
+    String value = after.parameters().get(PARAMETER);
+    boolean staysVerified =
+        !isInDoubt(before) && Objects.equals(value, before.parameters().get(PARAMETER));
+    return isInDoubt(after) && (staysVerified || "true".equalsIgnoreCase(value))
+        ? Optional.of(definitionOf(after))
+        : Optional.empty();
+  }
+
+  /** Returns the number of buckets, and the position and type of each key: {@code 8 2:int}. */
+  private static String definitionOf(TableSnapshot table) {
+    BucketSpec buckets = table.buckets().orElseThrow();
+    List<String> names = table.columns().stream().map(Column::name).toList();
+    StringJoiner definition = new StringJoiner(" ").add(Integer.toString(buckets.count()));
+    for (String key : buckets.columns()) {
+      int index = names.indexOf(key);
+      definition.add(
+          index < 0 ? "?" : index + 1 + ":" + table.columns().get(index).type().hiveName());
+    }
+    return definition.toString();
+  }
+}
