@@ -4,28 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
+import java.io.StringWriter;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.core.Logger;
+import org.apache.logging.log4j.core.appender.WriterAppender;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A commit loses its lock while its call is on the way to the metastore. */
 @Tag("ci")
 final class LateCommitTest {
   @TempDir private Path directory;
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void isReportedUnlessTheMetastoreChecksCommits(boolean checks) throws Exception {
-    Map<String, String> settings =
-        Map.of("nyala.storage.iceberg.commit.conditional", Boolean.toString(checks));
-    try (LocalServer server = LocalServer.withSettings(directory, List.of("default"), settings)) {
+  @Test
+  void succeedsAndTellsTheOperator() throws Exception {
+    StringWriter log = new StringWriter();
+    WriterAppender appender = WriterAppender.newBuilder().setName("late").setTarget(log).build();
+    appender.start();
+    Logger root = (Logger) LogManager.getRootLogger();
+    root.addAppender(appender);
+    try (LocalServer server = LocalServer.withLocks(directory)) {
       LocalServer.Client admin = server.client(TestAccessControl.ADMIN, new TestAccessControl());
       assertThat(admin.ask("create table t (id int) stored by iceberg").error()).isEmpty();
       // The check before the call confirms the lock for one second.
@@ -36,14 +39,12 @@ final class LateCommitTest {
               "alter_table_with_environment_context",
               () -> CompletableFuture.runAsync(server.metastore()::expireLocks, later).join());
 
-      String error = admin.ask("insert into t values (1)").error();
+      assertThat(admin.ask("insert into t values (1)").error()).isEmpty();
 
-      if (checks) {
-        assertThat(error).isEmpty();
-      } else {
-        assertThat(error).startsWith("OUTCOME_UNKNOWN").contains("can have replaced");
-      }
       assertThat(admin.ask("select id from t").text()).isEqualTo("[[1]]");
+    } finally {
+      root.removeAppender(appender);
     }
+    assertThat(log.toString()).contains("A commit to default.t has lost its lock", "/00001-");
   }
 }

@@ -29,8 +29,9 @@ import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.exceptions.CommitFailedException;
-import org.apache.iceberg.exceptions.CommitStateUnknownException;
 import org.apache.thrift.TException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Commits to an Iceberg table by storing the location of the table's new metadata file in the
@@ -47,6 +48,7 @@ import org.apache.thrift.TException;
  * <p>Thread-safe; blocks on the metastore.
  */
 public final class MetastoreCommits {
+  private static final Logger LOG = LoggerFactory.getLogger(MetastoreCommits.class);
   private static final int PARTITIONS_PER_CALL = 1_000;
 
   private final MetastoreCatalog catalog;
@@ -94,8 +96,11 @@ public final class MetastoreCommits {
           caller,
           name,
           () -> {
-            change.run();
-            requireNoCommitWasReplaced(name);
+            try {
+              change.run();
+            } finally { // A call that reports an error may have succeeded too.
+              reportLostLock(name, replacement);
+            }
           });
     } else {
       change.run();
@@ -103,31 +108,22 @@ public final class MetastoreCommits {
   }
 
   /**
-   * Reports a commit whose lock was lost between its last check and the metastore's answer. Unless
-   * the metastore checks commits, another writer may have committed in that time.
+   * Reports a lock that was lost between its last check and the metastore's answer. Unless the
+   * metastore checks commits, another writer may have committed in that time.
    */
-  private void requireNoCommitWasReplaced(TableName name) {
-    boolean isLockLost = false;
+  private void reportLostLock(TableName name, Replacement replacement) {
     try {
       locks.requireThreadStillHoldsLocks();
-    } catch (NyalaException e) { // Any other failure says nothing about the lock.
-      isLockLost = e.code() == ErrorCode.TRANSACTION_ABORTED;
-    }
-    if (isLockLost && !mayRelyOnCondition(name)) {
-      throw new CommitStateUnknownException(
-          new NyalaException(
-              ErrorCode.OUTCOME_UNKNOWN,
-              "The table's lock was lost during the commit, and this metastore does not check"
-                  + " commits. The commit can have replaced those that other writers made"
-                  + " meanwhile. Compare the table's history with their jobs"));
-    }
-  }
-
-  private boolean mayRelyOnCondition(TableName name) {
-    try {
-      return alwaysChecksExpectedMetadataFile && !catalog.isHive3(name.database());
-    } catch (NyalaException e) { // The caller would take this error for a failed commit.
-      return false;
+    } catch (NyalaException e) {
+      if (e.code() == ErrorCode.TRANSACTION_ABORTED) {
+        LOG.error(
+            "A commit to {} has lost its lock. If the metastore has accepted {} without checking"
+                + " it, this file has replaced the commits of other writers since {}. Their"
+                + " metadata files are in the same directory until orphan files are deleted",
+            name,
+            replacement.metadataFile(),
+            replacement.base().metadataFileLocation());
+      }
     }
   }
 
