@@ -59,6 +59,13 @@ public abstract class ChangeGate {
   public abstract void recordAndAuthorize(ChangeStep step);
 
   /**
+   * Asks again, just before an authorized change that has taken long becomes visible.
+   *
+   * @throws io.nyala.spi.error.NyalaException if the statement must not complete the change
+   */
+  public void requireStillAuthorized() {}
+
+  /**
    * Tells the gate which parsed statement is running. The kind of statement determines how another
    * coordinator can continue the statement after a failover.
    */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.nyala.inprocess.secrecy.LapsedGate;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
@@ -539,6 +540,8 @@ class PostgresTablesTest {
             error("INSERT INTO target SELECT id FROM series WHERE assert_true(id < 4000) IS NULL"))
         .contains("ASSERT_TRUE");
     assertThat(error("INSERT OVERWRITE TABLE target VALUES (1)")).contains("use INSERT INTO");
+    assertThat(new LapsedGate().runAsCurrentGate(() -> error("INSERT INTO target VALUES (1)")))
+        .contains("declared lost");
     assertThat(lab.column("SELECT count(*) FROM target")).containsExactly("1");
     assertThat(lab.admin.ask("INSERT INTO target SELECT id FROM series WHERE id <> 4999").written())
         .isEqualTo(4999);

@@ -2,6 +2,7 @@ package io.nyala.inprocess.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.inprocess.secrecy.LapsedGate;
 import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.spi.catalog.Column;
@@ -78,6 +79,10 @@ class KafkaWriteTest {
             lab.ask("insert into once select n, null, if(n = 2999, 2, 0), -1, -1" + numbers)
                 .error())
         .contains("__partition must be less than 2");
+    assertThat(
+            new LapsedGate()
+                .runAsCurrentGate(() -> lab.ask("insert into once (n) values ('late')").error()))
+        .contains("declared lost");
     assertThat(lab.run("select count(*) from once")).isEqualTo("[[0]]");
     assertThat(lab.ask("insert into once select n, null, n % 2, -1, -1" + numbers).written())
         .isEqualTo(3000);

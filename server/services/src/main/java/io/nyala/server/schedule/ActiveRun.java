@@ -326,9 +326,14 @@ final class ActiveRun {
     public void recordAndAuthorize(ChangeStep step) {
       boolean beginsToPublish =
           step.kind().isCommit() || (step.kind() == ChangeStep.Kind.UNTRACEABLE && !hasPublished);
-      if (!beginsToPublish || isRollingBack) {
-        return;
+      if (beginsToPublish && !isRollingBack) {
+        requireStillAuthorized();
+        hasPublished = true;
       }
+    }
+
+    @Override
+    public void requireStillAuthorized() {
       Optional<String> reason = renewEntry();
       long reportAgeMillis = schedules.clock().millis() - lastAcceptedReportMillis;
       if (reason.isEmpty() && reportAgeMillis > METASTORE_REPORT_VALIDITY.toMillis()) {
@@ -337,7 +342,6 @@ final class ActiveRun {
       if (reason.isPresent()) {
         throw new NyalaException(ErrorCode.CANCELED, stopMessage(reason.get()));
       }
-      hasPublished = true;
     }
 
     @Override

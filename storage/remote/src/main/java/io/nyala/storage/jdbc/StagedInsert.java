@@ -5,6 +5,7 @@ import static io.nyala.storage.jdbc.dialect.StagingLayout.WRITER_ID_COLUMN;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.session.ChangeGate;
 import io.nyala.spi.source.RemoteReport;
 import io.nyala.storage.jdbc.DatabaseSession.Purpose;
 import io.nyala.storage.jdbc.dialect.DatabaseColumn;
@@ -167,6 +168,7 @@ final class StagedInsert implements RemoteTransaction {
       var unused =
           session.runInterruptibly(
               actionForErrorMessages, connection -> copyStagedRows(session, reports));
+      ChangeGate.current().requireStillAuthorized();
       CancellationToken.beforeExternalChange();
       session.run(actionForErrorMessages, this::commit);
     }

@@ -3,6 +3,7 @@ package io.nyala.storage.kafka;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.session.ChangeGate;
 import io.nyala.spi.source.RemoteReport;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.remote.RemoteTransaction;
@@ -152,6 +153,7 @@ final class ExactlyOnceInsert implements RemoteTransaction {
         StagedRecordFile.replay(fileSystem, stagingDirectory, report, target);
       }
       var unused = target.finish();
+      ChangeGate.current().requireStillAuthorized();
       // From here on, the statement cannot be cancelled. An interrupted commit could still succeed,
       // although the client would see a failure.
       CancellationToken.beforeExternalChange();
