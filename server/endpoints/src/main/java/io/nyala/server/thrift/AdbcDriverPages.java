@@ -75,8 +75,8 @@ final class AdbcDriverPages {
   }
 
   /**
-   * Returns the settings for a session whose client has sent {@link #DRIVER_FIELD_ID}. Only the
-   * driver's mode for Hive asks for the protocol V11.
+   * Returns the settings for a session whose client has sent {@link #DRIVER_FIELD_ID}. Since March
+   * 2025, only the driver's mode for Hive asks for the protocol V11.
    */
   static Map<String, String> mark(Map<String, String> settings, TProtocolVersion protocol) {
     boolean isModeForHive = protocol == TProtocolVersion.HIVE_CLI_SERVICE_PROTOCOL_V11;
