@@ -1,5 +1,6 @@
 package io.nyala.storage.metastore;
 
+import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.RemoteTableKind;
@@ -12,11 +13,15 @@ import io.nyala.storage.metastore.client.CatalogChangeTracer;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.metastore.statistics.StatisticsParameters;
+import io.nyala.storage.partition.BucketVerification;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
 import org.apache.hadoop.hive.metastore.api.Partition;
 import org.apache.hadoop.hive.metastore.api.SerDeInfo;
@@ -33,7 +38,10 @@ public final class TableDescription {
           "hive.sql.column.mapping",
           "hive.sql.partitionColumn",
           "hive.sql.lowerBound",
-          "hive.sql.upperBound");
+          "hive.sql.upperBound",
+          BucketVerification.PARAMETER,
+          ColumnHistory.PROPERTY,
+          SortProperty.COLUMNS);
 
   private final Table table;
 
@@ -93,11 +101,19 @@ public final class TableDescription {
       String database, Predicate<String> isColumnVisible, boolean canReadAllRows) {
     Table shown = table.deepCopy();
     shown.setDbName(database);
+    Stream<FieldSchema> keys =
+        shown.isSetPartitionKeys() ? shown.getPartitionKeys().stream() : Stream.empty();
+    List<String> hidden =
+        Stream.concat(columnsOf(shown.getSd()), keys)
+            .map(FieldSchema::getName)
+            .filter(isColumnVisible.negate())
+            .toList();
     removeHiddenDetails(shown.getSd(), isColumnVisible, canReadAllRows);
     if (shown.getPartitionKeys() != null) {
       shown.getPartitionKeys().removeIf(key -> !isColumnVisible.test(key.getName()));
     }
     shown.setParameters(visibleParameters(shown.getParameters(), canReadAllRows));
+    removeMentions(shown.getParameters(), hidden);
     shown.getParameters().keySet().removeAll(Materialization.SIGNED_PARAMETERS);
     if (RemoteTableKind.ofParameters(shown.getParameters()).isPresent()) {
       shown.setParameters(
@@ -137,6 +153,9 @@ public final class TableDescription {
           .getSerdeInfo()
           .getParameters()
           .putAll(PropertySecrets.ofSite().hideIn(storage.getSerdeInfo().getParameters()));
+      removeMentions(
+          storage.getSerdeInfo().getParameters(),
+          columnsOf(storage).map(FieldSchema::getName).filter(isColumnVisible.negate()).toList());
     }
     List<FieldSchema> columns = storage.getCols();
     if (columns != null) {
@@ -153,6 +172,27 @@ public final class TableDescription {
     }
   }
 
+  private static Stream<FieldSchema> columnsOf(StorageDescriptor storage) {
+    return storage.isSetCols() ? storage.getCols().stream() : Stream.empty();
+  }
+
+  /**
+   * Removes the properties that have a hidden column's name as a word of their key or value. Too
+   * many properties can name columns for a list: schemas, Bloom filters, tags, Iceberg's options.
+   */
+  private static void removeMentions(Map<String, String> properties, List<String> hiddenColumns) {
+    if (!hiddenColumns.isEmpty()) {
+      Pattern names =
+          Pattern.compile(
+              hiddenColumns.stream()
+                  .map(Pattern::quote)
+                  .collect(Collectors.joining("|", "(?iu)(?<!\\w)(?:", ")(?!\\w)")));
+      properties
+          .entrySet()
+          .removeIf(entry -> names.matcher(entry.getKey() + " " + entry.getValue()).find());
+    }
+  }
+
   private static Map<String, String> visibleParameters(
       @Nullable Map<String, String> parameters, boolean canReadAllRows) {
     Map<String, String> shown = parameters == null ? new HashMap<>() : new HashMap<>(parameters);
@@ -163,8 +203,7 @@ public final class TableDescription {
             name ->
                 !canReadAllRows
                     && (StatisticsParameters.revealsTableData(name)
-                        || name.equals(ColumnHistory.PROPERTY)
-                        || name.equals(SortProperty.COLUMNS)));
+                        || KEYS_THAT_REVEAL_DATA.contains(name)));
     return shown;
   }
 
@@ -173,12 +212,20 @@ public final class TableDescription {
    *
    * @param mayReadAllData if false, properties that name columns or values are left out, because an
    *     access policy may hide those columns or values from the user
+   * @param isColumnVisible accepts the names of the columns that the user is permitted to see
    */
-  public static TableSnapshot redactedForDisplay(TableSnapshot table, boolean mayReadAllData) {
+  public static TableSnapshot redactedForDisplay(
+      TableSnapshot table, boolean mayReadAllData, Predicate<String> isColumnVisible) {
     StorageFormat format = table.storage();
-    return table.withProperties(
-        format.withSerdeProperties(redactedForDisplay(format.serdeProperties(), mayReadAllData)),
-        redactedForDisplay(table.parameters(), mayReadAllData));
+    Map<String, String> ofSerde = redactedForDisplay(format.serdeProperties(), mayReadAllData);
+    Map<String, String> ofTable = redactedForDisplay(table.parameters(), mayReadAllData);
+    if (!mayReadAllData) {
+      List<String> hidden =
+          table.allColumns().stream().map(Column::name).filter(isColumnVisible.negate()).toList();
+      removeMentions(ofSerde, hidden);
+      removeMentions(ofTable, hidden);
+    }
+    return table.withProperties(format.withSerdeProperties(ofSerde), ofTable);
   }
 
   /**

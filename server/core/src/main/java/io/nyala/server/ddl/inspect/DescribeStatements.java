@@ -246,12 +246,10 @@ final class DescribeStatements {
     } else {
       addTableSection(context, table, details);
     }
+    TableSnapshot described =
+        partition.map(one -> table.withProperties(one.storage(), table.parameters())).orElse(table);
     details.addStorageInformation(
-        partition
-            .map(PartitionSnapshot::storage)
-            .orElse(
-                TableDescription.redactedForDisplay(table, context.mayReadAllData(table))
-                    .storage()),
+        ShowStatements.redacted(context, described).storage(),
         table
             .buckets()
             .map(buckets -> withoutHiddenColumns(context, table, buckets))

@@ -248,9 +248,7 @@ record ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStor
           List<String> lines =
               new ArrayList<>(
                   CreateTableText.formatLines(
-                      TableDescription.redactedForDisplay(table, context.mayReadAllData(table)),
-                      statement.table(),
-                      visibleSkew(context, table)));
+                      redacted(context, table), statement.table(), visibleSkew(context, table)));
           if (!table.isView()) {
             List<Constraint> visibleConstraints =
                 ConstraintStatements.visibleConstraints(
@@ -301,16 +299,19 @@ record ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStor
         });
   }
 
+  /** Returns a table without the properties that the user may not see. */
+  static TableSnapshot redacted(StatementContext context, TableSnapshot table) {
+    return TableDescription.redactedForDisplay(
+        table, context.mayReadAllData(table), column -> context.mayDescribe(table, column));
+  }
+
   /**
    * Returns the table parameters that the user may see. Statistics are left out unless the user may
    * read all data of the table.
    */
   static Map<String, String> visibleParameters(StatementContext context, TableSnapshot table) {
     boolean mayReadAllData = context.mayReadAllData(table);
-    return TableDescription.redactedForDisplay(table, mayReadAllData)
-        .parameters()
-        .entrySet()
-        .stream()
+    return redacted(context, table).parameters().entrySet().stream()
         .filter(entry -> !Materialization.SIGNED_PARAMETERS.contains(entry.getKey()))
         .filter(entry -> mayReadAllData || !StatisticsParameters.revealsTableData(entry.getKey()))
         .collect(
