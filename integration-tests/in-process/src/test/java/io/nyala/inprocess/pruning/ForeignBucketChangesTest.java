@@ -145,7 +145,32 @@ final class ForeignBucketChangesTest {
     assertThat(
             lab.observe("select count(*) from (select x from moved group by x) t").outcome().text())
         .isEqualTo("[[" + KEYS + "]]");
-    assertFindsEachKey("imported");
-    assertThat(openedFiles("imported", "x = 1")).isEqualTo(1);
+    assertThat(openedFiles("imported", "x = 1")).isGreaterThanOrEqualTo(BUCKETS);
+  }
+
+  @Test
+  void anExchangedPartitionBringsItsDoubt() throws Exception {
+    String create =
+        "create table %s (x %s, y int) partitioned by (d int) clustered by (x) into 4 buckets";
+    lab.run(
+        create.formatted("giving", "int"),
+        create.formatted("taking", "bigint"),
+        "insert into giving select x, y, 1 from numbers");
+    alterInHive("giving", descriptor -> descriptor.getCols().get(0).setType("bigint"));
+
+    lab.run("alter table taking exchange partition (d=1) with table giving");
+
+    assertFindsEachKey("taking");
+  }
+
+  @Test
+  void onlyTheStatementThatSetsThePropertyConfirms() throws Exception {
+    create("early", "");
+    lab.metastore().table("default", "early").putToParameters("nyala.buckets.verified", "true");
+    alterInHive("early", descriptor -> descriptor.setNumBuckets(2 * BUCKETS));
+
+    lab.run("alter table early set tblproperties ('a'='b')");
+
+    assertFindsEachKey("early");
   }
 }

@@ -131,7 +131,6 @@ final class TableExport implements CompiledStatement {
     boolean rewritesRows =
         table.has(TableCapability.ROW_CHANGES)
             || !partitionsHaveFormatOfTable()
-            || partitions.stream().anyMatch(each -> BucketVerification.isInDoubt(table, each))
             || !mayCopyFilesUnchanged();
     if (rewritesRows && SerdeClasses.isRegex(table.storage())) {
       throw new NyalaException(
@@ -357,6 +356,11 @@ final class TableExport implements CompiledStatement {
         new TableTags(PortableProperties.keepPortable(table.parameters()))
             .parametersWithAddedTags(tags);
     Optional<BucketSpec> buckets = table.buckets().filter(this::hasReliableBuckets);
+    if (buckets.isPresent()
+        && rewriteQuery.isEmpty()
+        && partitions.stream().anyMatch(each -> BucketVerification.isInDoubt(table, each))) {
+      parameters.putAll(BucketVerification.INHERITED_DOUBT);
+    }
     return new TableSnapshot(
         name,
         TableKind.EXTERNAL_TABLE,

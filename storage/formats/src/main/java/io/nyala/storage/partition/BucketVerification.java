@@ -5,6 +5,7 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableSnapshot;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -16,11 +17,13 @@ import java.util.StringJoiner;
  */
 public final class BucketVerification {
   /**
-   * The parameter that holds the definition which all rows follow. A user sets it to {@code true}
-   * to confirm the current definition. The snapshot of a partition has it if the partition is newer
-   * than the table's last change.
+   * The parameter that holds the definition which all rows follow. The snapshot of a partition has
+   * it if the table lacks it, and the partition is newer than the table's last change.
    */
   public static final String PARAMETER = "nyala.buckets.verified";
+
+  /** The parameters of a table that takes over files from a table in doubt. */
+  public static final Map<String, String> INHERITED_DOUBT = Map.of(PARAMETER, "false");
 
   private static final String ALTER_TIME_PARAMETER = "last_modified_time";
 
@@ -46,7 +49,7 @@ public final class BucketVerification {
   /** Returns the parameter for a partition that is exempt from the doubt about its table. */
   public static Optional<String> ofPartition(TableSnapshot table, long createdSeconds) {
     String altered = table.parameters().getOrDefault(ALTER_TIME_PARAMETER, "");
-    return isInDoubt(table)
+    return !table.parameters().containsKey(PARAMETER)
             && altered.matches("[0-9]{1,12}")
             && createdSeconds > Long.parseLong(altered) + MAX_CLOCK_SKEW_SECONDS
         ? Optional.of(definitionOf(table))
@@ -58,9 +61,14 @@ public final class BucketVerification {
     String value = after.parameters().get(PARAMETER);
     boolean staysVerified =
         !isInDoubt(before) && Objects.equals(value, before.parameters().get(PARAMETER));
-    return isInDoubt(after) && (staysVerified || "true".equalsIgnoreCase(value))
-        ? Optional.of(definitionOf(after))
-        : Optional.empty();
+    return staysVerified && isInDoubt(after) ? Optional.of(definitionOf(after)) : Optional.empty();
+  }
+
+  /** Returns the value to store for one that a user sets. {@code true} confirms the definition. */
+  public static String toStoredValue(TableSnapshot table, String value) {
+    return table.buckets().isPresent() && value.equalsIgnoreCase("true")
+        ? definitionOf(table)
+        : value;
   }
 
   /** Returns the number of buckets, and the position and type of each key: {@code 8 2:int}. */

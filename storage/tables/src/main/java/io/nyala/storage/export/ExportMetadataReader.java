@@ -21,9 +21,11 @@ import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.partition.BucketVerification;
 import io.nyala.storage.partition.PartitionNames;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -190,9 +192,13 @@ final class ExportMetadataReader {
     } catch (IllegalArgumentException e) {
       throw invalidMetadataError("the table's definition is not valid: " + e.getMessage());
     }
-    Optional<String> foreign =
-        ForeignObjects.describe(
-            table.withParameters(StorageFormats.withoutNullEntries(parameters)));
+    TableSnapshot original = table.withParameters(StorageFormats.withoutNullEntries(parameters));
+    if (BucketVerification.isInDoubt(original)) {
+      Map<String, String> marked = new HashMap<>(table.parameters());
+      marked.putAll(BucketVerification.INHERITED_DOUBT);
+      table = table.withParameters(marked);
+    }
+    Optional<String> foreign = ForeignObjects.describe(original);
     if (foreign.isPresent()) {
       throw notSupportedError(
           "it describes "

@@ -24,6 +24,7 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.model.ReadAffectingParameters;
 import io.nyala.storage.metastore.statistics.StatisticsParameters;
+import io.nyala.storage.partition.BucketVerification;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -79,6 +80,9 @@ public final class PropertyChanges {
     requireNoFileMove(context, table, properties.keySet(), properties);
     contradictions.checkTable(context, table, properties);
     Map<String, @Nullable String> changedProperties = new HashMap<>(properties);
+    changedProperties.computeIfPresent(
+        BucketVerification.PARAMETER,
+        (key, value) -> BucketVerification.toStoredValue(table, value));
     if (properties.keySet().stream().anyMatch(StatisticsParameters::revealsTableData)) {
       changedProperties.put(
           "COLUMN_STATS_ACCURATE", null); // manually set statistics are not marked as accurate

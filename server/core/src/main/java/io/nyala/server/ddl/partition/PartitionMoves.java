@@ -38,6 +38,8 @@ import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.DdlRollback;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.model.SharingMark;
+import io.nyala.storage.partition.BucketFileNames;
+import io.nyala.storage.partition.BucketVerification;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
 import io.nyala.storage.snapshot.Catalog;
@@ -283,6 +285,10 @@ public record PartitionMoves(
           }
           catalog.metastore().tablesByLocation().requireOutsideExternalCatalogs(target);
           tableEditor.addColumnTags(target.name(), context.user(), missingTags);
+          if (bringsDoubtfulBuckets(context, source, target, isExchanged)) {
+            tableEditor.alterParameters(
+                target.name(), context.user(), BucketVerification.INHERITED_DOUBT);
+          }
           changeCompiler
               .storageLimits()
               .adopt(
@@ -407,6 +413,19 @@ public record PartitionMoves(
 
   static NyalaException partitionNotFoundError(Map<String, String> values) {
     return HiveErrors.semanticError(ErrorCode.INVALID_PARTITION, "Partition not found " + values);
+  }
+
+  /** Returns whether the target would trust bucket numbers that the source does not trust. */
+  private static boolean bringsDoubtfulBuckets(
+      StatementContext context,
+      TableSnapshot source,
+      TableSnapshot target,
+      Predicate<PartitionId> isExchanged) {
+    return BucketFileNames.hasReliableBucketing(target)
+        && source.buckets().isPresent()
+        && (!BucketFileNames.hasReliableBucketing(source)
+            || context.snapshot().partitionsWhere(source, isExchanged).stream()
+                .anyMatch(partition -> BucketVerification.isInDoubt(source, partition)));
   }
 
   private static void requireExchangeable(TableSnapshot source, TableSnapshot target) {
