@@ -276,6 +276,18 @@ final class ViewsBetweenTenantsTest {
   }
 
   @Test
+  void aViewThatMovesAwayAndBackHasNoAuthor() {
+    run("admin", "create view b.v# as select s from a.source#");
+    assertReads("uma", "b.v#");
+
+    run("admin", "alter view b.v# rename to default.v#", "alter view default.v# rename to b.v#");
+
+    assertDenied("uma", "b.v#");
+    run("admin", "alter view b.v# as select s from a.source#");
+    assertReads("uma", "b.v#");
+  }
+
+  @Test
   void theAuthorCannotBeForged() {
     run("ann", SHARE);
     run("admin", "create view b.old# as select s from a.source# where id = 1");

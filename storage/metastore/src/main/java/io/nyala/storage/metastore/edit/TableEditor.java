@@ -4,6 +4,7 @@ import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ColumnHistory;
+import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableKind;
@@ -439,6 +440,10 @@ public final class TableEditor {
     table.setParameters(
         withModifyingUserAndTime(
             table.getParameters(), SparkDefinitions.staysUnmarked(before, table) ? "" : user));
+    if (!table.getDbName().equals(before.getDbName())) {
+      // The signed record would be valid again if somebody moved the view back.
+      table.getParameters().remove(Materialization.VIEW_AUTHOR_PARAMETER);
+    }
     if (table.isSetSd() && table.getSd().getNumBuckets() > 0) {
       BucketVerification.afterChange(
               MetastoreObjects.table(before, 0), MetastoreObjects.table(table, 0))
