@@ -292,13 +292,16 @@ final class SharingActions {
     }
     if (!affected.isEmpty()) {
       Instant moment = Instant.now().plusMillis(2200).truncatedTo(ChronoUnit.SECONDS);
+      // Without a start, Ranger refuses an end that has passed while the request has waited.
+      String bound =
+          isDenial ? "\"startTime\"" : "\"startTime\": \"2020/01/01 00:00:00\", \"endTime\"";
       history.site.putPolicy(
           policy,
           step.name(),
           "*",
           items(isDenial ? "denyPolicyItems" : "policyItems", step.member())
-              + ", \"validitySchedules\": [{\"%s\": \"%s\", \"timeZone\": \"UTC\"}]"
-                  .formatted(isDenial ? "startTime" : "endTime", POLICY_TIME.format(moment)));
+              + ", \"validitySchedules\": [{%s: \"%s\", \"timeZone\": \"UTC\"}]"
+                  .formatted(bound, POLICY_TIME.format(moment)));
       readAcross(history, history.pick(affected), moment);
       history.site.deletePolicy(policy);
     }
