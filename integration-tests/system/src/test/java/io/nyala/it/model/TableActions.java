@@ -85,7 +85,8 @@ final class TableActions {
             ? step.newLocation(table)
             : "";
     String query = hasQuery ? query(step, table) : "";
-    return step.send(
+    ExpectedChange change =
+        step.send(
             "CREATE",
             kind.keywords,
             step.name,
@@ -93,7 +94,12 @@ final class TableActions {
             storage,
             SiteSql.location(location),
             properties,
-            query)
+            query);
+    if (hasQuery && kind.isPlain() && !location.isEmpty()) {
+      // A failure removes the rows, but never the directory that the user has named.
+      change.marksAfterError.put(location, List.of());
+    }
+    return change
         .mayFailIf(
             kind == ModelKind.ICEBERG && location.contains("nested"),
             ExpectedChange.SHARED_DIRECTORY)
