@@ -75,11 +75,14 @@ final class AdbcDriverPages {
   }
 
   /**
-   * Returns the settings for a session whose client has sent {@link #DRIVER_FIELD_ID}. Since March
-   * 2025, only the driver's mode for Hive asks for the protocol V11.
+   * Returns the settings for a session whose client has sent {@link #DRIVER_FIELD_ID}. The mode for
+   * Hive asks for the protocol V11. Until March 2025, so did the mode for Spark over HTTP.
    */
-  static Map<String, String> mark(Map<String, String> settings, TProtocolVersion protocol) {
-    boolean isModeForHive = protocol == TProtocolVersion.HIVE_CLI_SERVICE_PROTOCOL_V11;
+  static Map<String, String> mark(
+      Map<String, String> settings, TProtocolVersion protocol, String userAgent) {
+    boolean isModeForHive =
+        protocol == TProtocolVersion.HIVE_CLI_SERVICE_PROTOCOL_V11
+            && !userAgent.contains("ADBCSparkDriver");
     Map<String, String> marked = new HashMap<>(settings);
     marked.put(SESSION_KEY, isModeForHive ? ONLY_LISTS : ALL_RESULTS);
     return marked;

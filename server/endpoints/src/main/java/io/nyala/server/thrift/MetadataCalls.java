@@ -46,6 +46,7 @@ abstract class MetadataCalls implements TCLIService.Iface {
   private final MetadataService metadata;
   private final FetchPositionExchange fetchPositionExchange;
   private volatile boolean hasFieldOfAdbcDriver;
+  private volatile String userAgent = "";
 
   MetadataCalls(OperationService operations, MetadataService metadata) {
     this.operations = operations;
@@ -79,10 +80,15 @@ abstract class MetadataCalls implements TCLIService.Iface {
     hasFieldOfAdbcDriver = hasField;
   }
 
+  /** Records the User-Agent header of a message that has arrived over HTTP. */
+  void setUserAgent(String header) {
+    userAgent = header;
+  }
+
   /** Returns the settings that the port and the kind of client give a new session. */
   Map<String, String> initialSettings(TProtocolVersion protocol) {
     return hasFieldOfAdbcDriver
-        ? AdbcDriverPages.mark(settingsOfPort(), protocol)
+        ? AdbcDriverPages.mark(settingsOfPort(), protocol, userAgent)
         : settingsOfPort();
   }
 

@@ -186,7 +186,13 @@ public final class ThriftEndpoint implements MessageHandler {
     return runOnCallingThread(
         workers ->
             handleAsync(
-                authority, caller, message, noCookie, /* hasHeaderOfHiveDriver= */ true, workers));
+                authority,
+                caller,
+                message,
+                noCookie,
+                /* hasHeaderOfHiveDriver= */ true,
+                /* userAgent= */ "",
+                workers));
   }
 
   /**
@@ -204,10 +210,12 @@ public final class ThriftEndpoint implements MessageHandler {
       ByteBuffer message,
       PositionCookie positions,
       boolean hasHeaderOfHiveDriver,
+      String userAgent,
       Executor workers) {
     ClientCalls calls = newClientCalls(NO_CONNECTION, authority, caller);
     calls.fetchPositions().useCookie(positions);
     calls.handleResolver().setHasHeaderOfHiveDriver(hasHeaderOfHiveDriver);
+    calls.setUserAgent(userAgent);
     return new ThriftMessage(calls, message, profiles, workers).process();
   }
 

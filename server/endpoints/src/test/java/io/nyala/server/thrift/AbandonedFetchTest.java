@@ -100,6 +100,7 @@ final class AbandonedFetchTest {
               ByteBuffer.wrap(call.toByteArray()),
               new PositionCookie(Optional.empty()),
               /* hasHeaderOfHiveDriver= */ true,
+              /* userAgent= */ "",
               tasks::add);
     }
 

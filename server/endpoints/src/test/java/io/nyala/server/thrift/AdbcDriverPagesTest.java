@@ -39,7 +39,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Fetches as Power BI's driver does: a listing once, and a query until a page is short. */
 final class AdbcDriverPagesTest {
@@ -142,12 +142,15 @@ final class AdbcDriverPagesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(
-      value = TProtocolVersion.class,
-      mode = EnumSource.Mode.MATCH_ALL,
-      names = ".*_V(7|10)")
-  void onlyTheLastPageOfAQueryIsShort(TProtocolVersion protocol) throws TException {
+  @CsvSource({
+    "HIVE_CLI_SERVICE_PROTOCOL_V7, ''",
+    "HIVE_CLI_SERVICE_PROTOCOL_V10, ''",
+    "HIVE_CLI_SERVICE_PROTOCOL_V11, ADBCSparkDriver/1.0.0"
+  })
+  void onlyTheLastPageOfAQueryIsShort(TProtocolVersion protocol, String userAgent)
+      throws TException {
     ImpalaClient client = new ImpalaClient(first.calls.forImpalaClients(), "alice");
+    client.userAgent = userAgent;
     client.openSessionOfPowerBi(protocol);
     // Such a page is five times as large as the buffer of the result.
     TOperationHandle query = client.run("rows 120001");

@@ -4,12 +4,14 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.security.identity.AuthenticatedName;
+import io.nyala.server.takeover.read.PositionCookie;
 import io.nyala.spi.security.UserIdentity;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.hive.service.rpc.thrift.TCLIService;
 import org.apache.hive.service.rpc.thrift.TExecuteStatementReq;
 import org.apache.hive.service.rpc.thrift.TExecuteStatementResp;
@@ -47,6 +49,7 @@ final class ImpalaClient {
   TSessionHandle session;
   final TProtocol protocol;
   ThriftEndpoint coordinator;
+  String userAgent = "";
 
   ImpalaClient(ThriftEndpoint endpoint, String user) throws TException {
     coordinator = endpoint;
@@ -56,6 +59,19 @@ final class ImpalaClient {
             new InMemoryTransport() {
               @Override
               protected ByteBuffer exchange(byte[] request) throws TException {
+                if (!userAgent.isEmpty()) {
+                  return requireNonNull(
+                      coordinator
+                          .handleAsync(
+                              AuthenticatedName.Authority.KERBEROS,
+                              () -> caller,
+                              ByteBuffer.wrap(request),
+                              new PositionCookie(Optional.empty()),
+                              /* hasHeaderOfHiveDriver= */ false,
+                              userAgent,
+                              task -> new Thread(task, "http-call").start())
+                          .join());
+                }
                 return requireNonNull(
                     coordinator.handle(
                         AuthenticatedName.Authority.KERBEROS,

@@ -179,6 +179,7 @@ final class ThriftHandler extends Handler.Abstract {
                       body,
                       positions,
                       request.getHeaders().contains(HEADER_OF_HIVE_DRIVER),
+                      String.join(" ", request.getHeaders().getValuesList(HttpHeader.USER_AGENT)),
                       threads);
                 },
                 threads)

@@ -215,6 +215,7 @@ public final class BalancedClient implements AutoCloseable {
               ByteBuffer.wrap(request),
               positions,
               /* hasHeaderOfHiveDriver= */ true,
+              /* userAgent= */ "",
               task -> new Thread(task, "balanced-call").start())
           .join();
     }
