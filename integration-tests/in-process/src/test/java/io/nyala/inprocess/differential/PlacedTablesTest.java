@@ -26,6 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the places of rows save: splits that are not opened, rows that are not exchanged. */
 class PlacedTablesTest {
+  private static final long ROWS_PER_DAY = 40;
+
   private final QueryLab lab = new QueryLab(64);
 
   @BeforeEach
@@ -79,8 +81,6 @@ class PlacedTablesTest {
         "select count(*) from sales where day in (select day from plain where nr = 3); 9; 40",
         "select count(*) from (select day, count(*) c from sales group by day) s join plain p"
             + " on s.day = p.day where p.nr < 2; 8; 2",
-        // nothing on the other side: the join ends before the scan begins
-        "select count(*) from sales s join plain p on s.day = p.day where p.nr > 99; 0; 0",
         // rows without partner show, so all are read
         "select count(*) from sales s left join plain p on s.day = p.day and p.nr < 2; 0; 400",
         "select count(*) from sales s join plain p on s.day < p.day where p.nr = 1; 0; 40",
@@ -89,6 +89,18 @@ class PlacedTablesTest {
     Run run = run(sql);
     assertThat(run.rows()).containsExactly(List.of(count));
     assertThat(run.pruned()).isEqualTo(pruned);
+  }
+
+  /** The join can end before, while or after the scan prunes, so the pruned splits vary. */
+  @Test
+  void readsNoRowIfTheOtherSideIsEmpty() throws Exception {
+    AtomicLong scanned = new AtomicLong();
+    QueryLab.Answer answer =
+        lab.run(
+            lab.plan("select count(*) from sales s join plain p on s.day = p.day where p.nr > 99"),
+            profile -> scanned.set(profile.sumOverOperators(Counter.OUTPUT_ROWS)));
+    assertThat(answer.rows()).containsExactly(List.of(0L));
+    assertThat(scanned.get()).as("rows of all operators").isLessThan(ROWS_PER_DAY);
   }
 
   @Test
