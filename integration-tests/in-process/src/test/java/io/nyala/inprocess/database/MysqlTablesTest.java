@@ -115,6 +115,12 @@ class MysqlTablesTest {
   }
 
   @ParameterizedTest
+  @EnumSource(AddOn.class)
+  void onlyAKeyOrAFixedColumnDividesARead(AddOn driver) throws Exception {
+    LABS.get(driver).assertOnlyKeysDivideReads();
+  }
+
+  @ParameterizedTest
   @EnumSource
   void allTypesAreDerivedReadAndWrittenBack(AddOn driver) throws Exception {
     DatabaseLab lab = LABS.get(driver);

@@ -40,6 +40,8 @@ class PostgresTablesTest {
   private static final String STAGING_TABLES =
       "SELECT tablename FROM pg_tables WHERE tablename LIKE 'nyala_stage%'";
 
+  private static final String FIXED = "partitionColumn.fixed";
+
   @TempDir static Path directory;
   private static ScratchPostgres postgres;
   private static DatabaseLab lab;
@@ -56,7 +58,7 @@ class PostgresTablesTest {
         "INSERT INTO orders SELECT i, i % 3 + 1, i FROM generate_series(1, 10) i",
         "INSERT INTO orders VALUES (NULL, 1, 100)");
     lab.define("people", "");
-    lab.define("orders", "", "partitionColumn", "id", "numPartitions", "3");
+    lab.define("orders", "", "partitionColumn", "id", "numPartitions", "3", FIXED, "true");
   }
 
   @AfterAll
@@ -150,6 +152,8 @@ class PostgresTablesTest {
         "orders",
         "partitionColumn",
         "amount",
+        FIXED,
+        "true",
         "numPartitions",
         "4",
         "lowerBound",
@@ -165,12 +169,19 @@ class PostgresTablesTest {
         "SELECT date '2024-01-01' + id AS d FROM orders -- comment",
         "partitionColumn",
         "d",
+        FIXED,
+        "true",
         "numPartitions",
         "20");
     StatementOutcome days = lab.admin.ask("SELECT * FROM days");
     assertThat(days.rows()).hasSize(11);
     assertThat(days.log()).contains("Scan of default.days: 9 splits");
     assertThat(lab.run("EXPLAIN SELECT * FROM days")).contains("FROM (<hive.sql.query>) t0");
+  }
+
+  @Test
+  void onlyAKeyOrAFixedColumnDividesARead() throws Exception {
+    lab.assertOnlyKeysDivideReads();
   }
 
   @Test
@@ -533,6 +544,8 @@ class PostgresTablesTest {
         "SELECT generate_series(1, 5000) AS id",
         "partitionColumn",
         "id",
+        FIXED,
+        "true",
         "numPartitions",
         "2");
     assertThat(error("INSERT INTO target SELECT id FROM series")).contains("duplicate key");

@@ -100,6 +100,8 @@ final class PushDownComparison {
           "(id int" + list(c -> c.name() + " " + c.declaredType()) + ")",
           "partitionColumn",
           "k",
+          "partitionColumn.fixed",
+          "true",
           "numPartitions",
           table.equals("two") ? "3" : "1");
       lab.run("CREATE TABLE copy_" + table + " STORED AS TEXTFILE AS SELECT * FROM " + table);

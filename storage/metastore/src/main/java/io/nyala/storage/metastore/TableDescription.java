@@ -37,6 +37,7 @@ public final class TableDescription {
           "hive.sql.query",
           "hive.sql.column.mapping",
           "hive.sql.partitionColumn",
+          "hive.sql.partitionColumn.fixed",
           "hive.sql.lowerBound",
           "hive.sql.upperBound",
           BucketVerification.PARAMETER,

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads and checks the properties of a JDBC table. The property names are those of Hive's class
- * {@code Constants}.
+ * Reads and checks the properties of a JDBC table. The property names, except {@link
+ * #SPLIT_COLUMN_IS_FIXED}, are those of Hive's class {@code Constants}.
  */
 public record JdbcProperties(RemoteTable table) {
   public static final String DATABASE_TYPE = "hive.sql.database.type";
@@ -30,6 +30,7 @@ public record JdbcProperties(RemoteTable table) {
   static final String COLUMN_MAPPING = "hive.sql.column.mapping";
   static final String FETCH_SIZE = "hive.sql.jdbc.fetch.size";
   static final String SPLIT_COLUMN = "hive.sql.partitionColumn";
+  static final String SPLIT_COLUMN_IS_FIXED = "hive.sql.partitionColumn.fixed";
   static final String SPLIT_COUNT = "hive.sql.numPartitions";
   static final String LOWER_BOUND = "hive.sql.lowerBound";
   static final String UPPER_BOUND = "hive.sql.upperBound";
@@ -105,6 +106,15 @@ public record JdbcProperties(RemoteTable table) {
 
   int splitCount() {
     return intProperty(SPLIT_COUNT, 1, MAX_SPLITS);
+  }
+
+  /** Returns whether the table declares that no UPDATE changes its split column. */
+  boolean isSplitColumnFixed() {
+    String text = table.property(SPLIT_COLUMN_IS_FIXED).orElse("false");
+    if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
+      throw table.invalidPropertyError(SPLIT_COLUMN_IS_FIXED, "must be true or false");
+    }
+    return Boolean.parseBoolean(text);
   }
 
   private int intProperty(String key, int defaultValue, int max) {

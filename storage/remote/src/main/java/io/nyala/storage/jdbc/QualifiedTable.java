@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The exact name of a table in another database.
@@ -117,6 +118,30 @@ record QualifiedTable(List<String> qualifiers, String name) {
         dialect.hasCatalogsInsteadOfSchemas() ? connection.getCatalog() : connection.getSchema());
   }
 
+  /** Lists the columns of the primary key; empty for a view or a table without one. */
+  List<String> primaryKey(Connection connection, DatabaseDialect dialect) throws SQLException {
+    List<String> columns = new ArrayList<>();
+    Optional<String> namespace = namespace(connection, dialect);
+    if (namespace.isEmpty()) {
+      return columns;
+    }
+    String schema = dialect.hasCatalogsInsteadOfSchemas() ? null : namespace.get();
+    try (ResultSet key =
+        connection.getMetaData().getPrimaryKeys(catalog(dialect, namespace.get()), schema, name)) {
+      while (key.next()) {
+        columns.add(key.getString("COLUMN_NAME"));
+      }
+    }
+    return columns;
+  }
+
+  private @Nullable String catalog(DatabaseDialect dialect, String namespace) {
+    if (dialect.hasCatalogsInsteadOfSchemas()) {
+      return namespace;
+    }
+    return qualifiers.size() > 1 ? qualifiers.get(0) : null;
+  }
+
   /** Lists the tables and views in this table's namespace whose names match a LIKE pattern. */
   List<String> listTablesInNamespace(Connection connection, DatabaseDialect dialect, String pattern)
       throws SQLException {
@@ -126,7 +151,7 @@ record QualifiedTable(List<String> qualifiers, String name) {
       return names;
     }
     boolean byCatalog = dialect.hasCatalogsInsteadOfSchemas();
-    String catalog = byCatalog ? namespace.get() : qualifiers.size() > 1 ? qualifiers.get(0) : null;
+    String catalog = catalog(dialect, namespace.get());
     try (ResultSet tables =
         connection
             .getMetaData()

@@ -23,14 +23,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Divides the read of a JDBC table into value ranges of the column that {@code
  * hive.sql.partitionColumn} names, so that the ranges can be read in parallel. The lower and upper
  * bounds affect only how evenly the rows are divided. Rows outside the bounds are read too. Dates
  * and times are handled as seconds since 1970.
+ *
+ * <p>Each range has its own transaction, so a row that moves to another range could be missed or
+ * read twice. A read is therefore divided only by a column of the primary key, or by one that the
+ * table declares as fixed.
  */
 final class SplitRanges {
+  private static final Logger LOG = LoggerFactory.getLogger(SplitRanges.class);
   private static final Set<Kind> NUMERIC_KINDS =
       Set.of(Kind.INTEGER, Kind.DECIMAL, Kind.FLOAT, Kind.DOUBLE);
   private static final Set<Kind> TEMPORAL_KINDS = Set.of(Kind.DATE, Kind.TIMESTAMP, Kind.INSTANT);
@@ -71,6 +78,7 @@ final class SplitRanges {
           .invalidPropertyError(
               JdbcProperties.SPLIT_COUNT, "needs " + JdbcProperties.SPLIT_COLUMN + " too");
     }
+    boolean unusedFlag = new JdbcProperties(describedTable.table()).isSplitColumnFixed();
     for (String key : List.of(JdbcProperties.LOWER_BOUND, JdbcProperties.UPPER_BOUND)) {
       var unused = ranges.flatMap(present -> present.declaredBound(key));
     }
@@ -82,8 +90,43 @@ final class SplitRanges {
     return count == 1 || !select.isSplittable()
         ? List.of(select.sql())
         : of(describedTable)
+            .filter(SplitRanges::rowsStayInTheirRanges)
             .map(ranges -> ranges.split(select, count))
             .orElse(List.of(select.sql()));
+  }
+
+  private boolean rowsStayInTheirRanges() {
+    if (new JdbcProperties(table).isSplitColumnFixed()
+        || primaryKey().contains(splitColumn.name())) {
+      return true;
+    }
+    LOG.warn(
+        "Table {} is read by one task, because no primary key with its {} was found. If that column"
+            + " never changes, set the table property {} to true",
+        table.name(),
+        JdbcProperties.SPLIT_COLUMN,
+        JdbcProperties.SPLIT_COLUMN_IS_FIXED);
+    return false;
+  }
+
+  private List<String> primaryKey() {
+    Optional<QualifiedTable> name = describedTable.name();
+    if (name.isEmpty()) {
+      return List.of();
+    }
+    try (DatabaseSession session =
+        new DatabaseSession(describedTable.login(), DatabaseSession.Purpose.DESCRIBE)) {
+      return session.runInterruptibly(
+          "read the primary key of table " + table.name(),
+          connection -> {
+            try {
+              return name.get().primaryKey(connection, session.dialect());
+            } catch (SQLException e) {
+              LOG.debug("No key of {}: SQLSTATE {}", table.name(), e.getSQLState());
+              return List.of();
+            }
+          });
+    }
   }
 
   private List<BoundSql> split(TranslatedSelect select, int count) {
