@@ -50,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -63,6 +64,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scheduled queries with two runners, which stand for two coordinators. */
 final class ScheduledQueriesTest {
@@ -77,6 +79,9 @@ final class ScheduledQueriesTest {
   private static final LocalScheduleEntries entries = new LocalScheduleEntries();
   private static final List<AuditRecord> audit = new CopyOnWriteArrayList<>();
   private static final Map<String, Set<String>> groups = new ConcurrentHashMap<>();
+
+  /** Query ids whose writes count as waiting for recovery. */
+  private static final Set<String> unsettled = ConcurrentHashMap.newKeySet();
 
   @TempDir private static Path directory;
   private static LocalServer server;
@@ -111,7 +116,10 @@ final class ScheduledQueriesTest {
                 operations::closeSessionOperations),
             operations,
             user -> user.withGroups(groups.getOrDefault(user.user(), Set.of())),
-            new LoginAudit(audit::add, CLOCK));
+            new LoginAudit(audit::add, CLOCK),
+            id ->
+                unsettled.contains(id)
+                    || server.storage().commits().unfinished().hasUnsettledWriteOf(id));
     // The site has set this default after the queries were defined, so no run may use it.
     sessions
         .registry()
@@ -525,6 +533,91 @@ final class ScheduledQueriesTest {
     execute(admin, name);
     assertThat(run(admin, "select v from " + name)).isEqualTo("[[x]]");
     run(admin, "drop scheduled query " + name);
+  }
+
+  @Test
+  void noRunStartsWhileALostRunCanStillCommit() {
+    run(admin, "create table frozen (v string) stored by iceberg");
+    run(
+        admin,
+        "create scheduled query frozen every hour as insert into frozen select 'x'"
+            + " from (select count(*) n from frozen) c where n = 0");
+    CompletableFuture<Void> isFrozen = new CompletableFuture<>();
+    CompletableFuture<Void> resume = new CompletableFuture<>();
+    server
+        .metastore()
+        .beforeCall(
+            "alter_table_with_environment_context",
+            () -> {
+              if (isFrozen.complete(null)) {
+                resume.join();
+              }
+            });
+    try {
+      run(admin, "alter scheduled query frozen execute");
+      await(isFrozen::isDone);
+      // This runner does not know the run, and sees no heartbeat.
+      ScheduleRunner other =
+          ScheduleRunner.start(schedules(Duration.ofMillis(200)), sessions, "three");
+      other.stopTakingRuns();
+      try {
+        await(() -> entries.childNames("active").isEmpty());
+      } finally {
+        other.close();
+      }
+      execute(admin, "frozen");
+      assertThat(runs(admin, "state, error_message", "frozen"))
+          .containsSubsequence("TIMED_OUT", "FAILED", "may still complete", "frozen ENABLE");
+    } finally {
+      resume.complete(null);
+    }
+    await(() -> !entries.childNames("finished/frozen").isEmpty());
+    execute(admin, "frozen");
+
+    assertThat(entries.childNames("finished/frozen")).hasSize(2);
+    assertThat(run(admin, "select v from frozen")).isEqualTo("[[x]]");
+    run(admin, "drop scheduled query frozen");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestartOrTheOwnerEndsTheWaitForALostCommit(boolean restarts) {
+    run(bob, "create scheduled query held every hour as select 1");
+    // The entry also is a fixture of the stored format.
+    entries.put(
+        "committing/1000000",
+        """
+        format=1
+        id=1000000
+        name=held
+        user=bob
+        coordinator=dead
+        state=EXECUTING
+        query=nyala_1
+        attempts=1
+        started=1000
+        updated=2000
+        error=
+        """);
+    assertThat(ann.ask("alter scheduled query held enable").error()).startsWith("ACCESS_DENIED");
+    if (restarts) {
+      unsettled.add("nyala_1");
+      try (ScheduleRunner restarted =
+          ScheduleRunner.start(schedules(Duration.ofSeconds(16)), sessions, "dead")) {
+        restarted.stopTakingRuns();
+        execute(bob, "held");
+        unsettled.clear();
+        await(() -> entries.childNames("committing").isEmpty());
+      }
+    } else {
+      execute(bob, "held");
+      run(bob, "alter scheduled query held enable");
+    }
+    execute(bob, "held");
+
+    assertThat(runs(bob, "state, error_message like '%coordinator dead if%'", "held"))
+        .isEqualTo("[[FAILED, true], [FINISHED, null]]");
+    run(bob, "drop scheduled query held");
   }
 
   @Test

@@ -89,7 +89,8 @@ final class SchedulingServices {
               directory.ifPresent(accounts -> accounts.requireNotDisabled(owner.user()));
               return identities.withCurrentGroups(owner);
             },
-            policies.loginAudit()),
+            policies.loginAudit(),
+            storage.commits().unfinished()::hasUnsettledWriteOf),
         coordinator);
   }
 

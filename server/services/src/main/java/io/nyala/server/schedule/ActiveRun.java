@@ -145,6 +145,7 @@ final class ActiveRun {
   private RunRecord runAttempts(ScheduleDefinition definition) {
     definitionId = definition.id();
     makeVisibleTo(definition.user());
+    requireNoEarlierCommit();
     for (int attempt = 1; ; attempt++) {
       Optional<Failure> failure = runAttempt(definition, attempt);
       if (failure.isEmpty()) {
@@ -161,6 +162,27 @@ final class ActiveRun {
           || !schedules.findInZooKeeper(dueRun.name()).equals(Optional.of(definition))) {
         return updateRecord(RunState.FAILED, error);
       }
+    }
+  }
+
+  /**
+   * Refuses the run while an earlier run of the same query can still commit, because both could add
+   * the same rows. Nothing distinguishes a frozen coordinator from a dead one until it is back.
+   */
+  private void requireNoEarlierCommit() {
+    if (schedules.history().committingRunsOf(dueRun.name()).findAny().isEmpty()) {
+      return;
+    }
+    // A coordinator that has just started may be about to remove its entry.
+    boolean unused = awaitStop(CONFIRMATION_WAIT);
+    Optional<RunRecord> earlier = schedules.history().committingRunsOf(dueRun.name()).findAny();
+    if (earlier.isPresent()) {
+      throw new NyalaException(
+          ErrorCode.CANCELED,
+          ("The run was refused, because run %d may still complete its changes. Restart the"
+                  + " coordinator %s if it is down, and ask an administrator to run SHOW COMMITS."
+                  + " If that process has ended for good, run ALTER SCHEDULED QUERY %s ENABLE")
+              .formatted(earlier.get().executionId(), earlier.get().coordinator(), dueRun.name()));
     }
   }
 
@@ -188,7 +210,7 @@ final class ActiveRun {
       return Optional.of(new Failure(e, false));
     }
     try {
-      opened.useChangeGate(new OwnershipGate());
+      opened.useChangeGate(new OwnershipGate(definition.source().toleratesOverlap()));
       session = opened;
       if (stopped.getCount() == 0) {
         return Optional.of(
@@ -258,17 +280,15 @@ final class ActiveRun {
       return Optional.empty();
     }
     long now = System.nanoTime();
-    if (schedules
-        .history()
-        .findActive(dueRun.executionId())
-        .filter(run -> !run.hasEnded())
-        .isEmpty()) {
+    RunHistory history = schedules.history();
+    RunRecord current = currentRecord();
+    // A heartbeat that was paused before its write brings back the entry of a lost run.
+    if (history.findActive(dueRun.executionId()).filter(run -> !run.hasEnded()).isEmpty()
+        || history.hasFailed(current)) {
       return Optional.of("another coordinator has declared it lost");
     }
-    RunRecord current = currentRecord();
-    schedules
-        .history()
-        .putActive(current.withState(current.state(), current.error(), schedules.clock().millis()));
+    history.putActive(
+        current.withState(current.state(), current.error(), schedules.clock().millis()));
     lastHeartbeatNanos = now;
     long id = definitionId;
     if (id != 0
@@ -315,12 +335,19 @@ final class ActiveRun {
   /**
    * Refuses a commit if the run has been declared lost, because the next run may have added the
    * same rows. After a pause of the process, the statement can reach its commit before a heartbeat
-   * stops it. The check renews the run, so the commit has a whole timeout. Changes that complete or
-   * undo an earlier change always pass.
+   * stops it. Changes that complete or undo an earlier change always pass.
+   *
+   * <p>The run announces its commit before the check. So either this run learns that it is lost, or
+   * the next run finds the announcement.
    */
   private final class OwnershipGate extends ChangeGate {
+    private final boolean toleratesOverlap;
     private volatile boolean hasPublished;
     private volatile boolean isRollingBack;
+
+    OwnershipGate(boolean toleratesOverlap) {
+      this.toleratesOverlap = toleratesOverlap;
+    }
 
     @Override
     public void recordAndAuthorize(ChangeStep step) {
@@ -334,6 +361,9 @@ final class ActiveRun {
 
     @Override
     public void requireStillAuthorized() {
+      if (!toleratesOverlap) {
+        schedules.history().putCommitting(currentRecord());
+      }
       Optional<String> reason = renewEntry();
       long reportAgeMillis = schedules.clock().millis() - lastAcceptedReportMillis;
       if (reason.isEmpty() && reportAgeMillis > METASTORE_REPORT_VALIDITY.toMillis()) {

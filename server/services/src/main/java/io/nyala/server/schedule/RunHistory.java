@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Stores the runs of scheduled queries in ZooKeeper, for all coordinators. Thread-safe. The entries
@@ -14,6 +15,8 @@ import java.util.TreeMap;
  * <ul>
  *   <li>{@code active/<id>}: a run whose end the metastore has not acknowledged. Its coordinator
  *       rewrites the entry as a heartbeat.
+ *   <li>{@code committing/<id>}: a run that has begun to make changes. The entry outlives the run
+ *       while a frozen coordinator or recovery can still complete them.
  *   <li>{@code finished/<name>/<id>} and {@code failed/<name>/<id>}: the latest runs that have
  *       ended. Failed runs are stored separately, so that frequent successful runs do not displace
  *       them.
@@ -23,6 +26,7 @@ import java.util.TreeMap;
  */
 record RunHistory(ScheduleEntries entries, int maxRunsPerQuery) {
   private static final String ACTIVE = "active";
+  private static final String COMMITTING = "committing";
   private static final String FINISHED = "finished";
   private static final String FAILED = "failed";
 
@@ -40,6 +44,43 @@ record RunHistory(ScheduleEntries entries, int maxRunsPerQuery) {
 
   List<RunRecord> activeRuns() {
     return readAll(ACTIVE);
+  }
+
+  void putCommitting(RunRecord run) {
+    entries.put(COMMITTING + "/" + run.executionId(), run.encode());
+  }
+
+  void removeCommitting(long executionId) {
+    entries.remove(COMMITTING + "/" + executionId);
+  }
+
+  List<RunRecord> committingRuns() {
+    return readAll(COMMITTING);
+  }
+
+  Stream<RunRecord> committingRunsOf(String name) {
+    return committingRuns().stream().filter(run -> run.name().equals(name));
+  }
+
+  boolean isCommitting(long executionId) {
+    return entries.get(COMMITTING + "/" + executionId).isPresent();
+  }
+
+  void forgetCommits(String name) {
+    committingRunsOf(name).forEach(run -> removeCommitting(run.executionId()));
+  }
+
+  void forgetCommitsOfEndedRuns(String name) {
+    committingRunsOf(name)
+        .filter(run -> findActive(run.executionId()).isEmpty())
+        .forEach(run -> removeCommitting(run.executionId()));
+  }
+
+  /** Also compares the start, because a restored metastore gives out its ids again. */
+  boolean hasFailed(RunRecord run) {
+    return read(FAILED + "/" + run.name() + "/" + run.executionId())
+        .filter(failed -> failed.startedAt() == run.startedAt())
+        .isPresent();
   }
 
   /**

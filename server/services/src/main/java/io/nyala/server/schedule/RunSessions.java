@@ -8,6 +8,7 @@ import io.nyala.server.workload.pool.PoolRequest;
 import io.nyala.spi.security.UserIdentity;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -15,12 +16,15 @@ import java.util.function.UnaryOperator;
  * Clients use the same services.
  *
  * @param withCurrentGroups returns an identity with the groups that its user has at this moment
+ * @param hasUnsettledWrite tells by a statement's query id whether recovery can still complete or
+ *     undo one of its writes
  */
 public record RunSessions(
     SessionRegistry registry,
     OperationService operations,
     UnaryOperator<UserIdentity> withCurrentGroups,
-    LoginAudit logins) {
+    LoginAudit logins,
+    Predicate<String> hasUnsettledWrite) {
   /** The connection id for sessions of scheduled queries. No client's connection has this id. */
   private static final long NO_CONNECTION = -1;
 

@@ -3,6 +3,7 @@ package io.nyala.server.schedule;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.nyala.spi.sql.SqlTokenizer;
 import io.nyala.storage.metastore.ScheduledQueryStore;
 import io.nyala.storage.metastore.ScheduledQueryStore.StoredSchedule;
 import java.time.Instant;
@@ -38,6 +39,12 @@ record ScheduleDefinition(
       boolean confirmed) {
     Source {
       settings = Map.copyOf(settings);
+    }
+
+    /** Returns whether two runs at the same time still store each row once. */
+    boolean toleratesOverlap() {
+      SqlTokenizer tokens = new SqlTokenizer(text);
+      return tokens.isAt("land") || tokens.isAt("fill");
     }
   }
 

@@ -223,6 +223,11 @@ public final class ScheduleRunner implements AutoCloseable {
   private void storeOutcome(RunRecord run) {
     RunHistory history = schedules.history();
     history.putActive(run);
+    if (run.state() == RunState.FINISHED) {
+      history.removeCommitting(run.executionId());
+    } else if (run.state() == RunState.FAILED && history.isCommitting(run.executionId())) {
+      removeCommittingIfSettled(run);
+    }
     boolean isRecorded = schedules.findInZooKeeper(run.name()).isPresent();
     if (isRecorded) {
       history.addEnded(run);
@@ -247,6 +252,17 @@ public final class ScheduleRunner implements AutoCloseable {
         run.state());
   }
 
+  /** Lets later runs start, unless recovery can still commit for a run that has stopped. */
+  private void removeCommittingIfSettled(RunRecord run) {
+    try {
+      if (!sessions.hasUnsettledWrite().test(run.queryId())) {
+        schedules.history().removeCommitting(run.executionId());
+      }
+    } catch (NyalaException e) {
+      LOG.debug("Cannot look up the writes of run {}; trying again", run.executionId(), e);
+    }
+  }
+
   private void endLostRuns() {
     for (RunRecord ended : List.copyOf(runsWithUnstoredOutcome.values())) {
       storeOutcome(ended);
@@ -257,6 +273,11 @@ public final class ScheduleRunner implements AutoCloseable {
     // Reset the map first, so that all timeouts restart if ZooKeeper fails. No coordinator can send
     // heartbeats during such a failure.
     firstSeenNanos = new HashMap<>();
+    for (RunRecord run : schedules.history().committingRuns()) {
+      if (run.coordinator().equals(coordinator) && !activeRuns.containsKey(run.executionId())) {
+        removeCommittingIfSettled(run);
+      }
+    }
     for (RunRecord run : schedules.history().activeRuns()) {
       long firstSeen = seenBefore.getOrDefault(run, now);
       firstSeenNanos.put(run, firstSeen);

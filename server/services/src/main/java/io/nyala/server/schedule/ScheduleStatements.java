@@ -160,6 +160,9 @@ public final class ScheduleStatements {
           }
           Optional<Instant> nextRun = nextRun(current, change);
           audit(context, "alter", alter.name(), changed.user());
+          if (change.equals(new SetEnabled(true))) {
+            schedules.history().forgetCommitsOfEndedRuns(alter.name());
+          }
           schedules.replace(changed, nextRun);
         });
   }

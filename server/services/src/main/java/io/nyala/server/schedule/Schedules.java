@@ -169,6 +169,7 @@ public final class Schedules {
           "Scheduled query " + name + " already exists. Choose another name, or use ALTER");
     }
     history.removeEndedRuns(name);
+    history.forgetCommits(name);
     writeToZooKeeper(definition);
   }
 
@@ -197,6 +198,7 @@ public final class Schedules {
     entries.remove(entryName(name));
     boolean wasInMetastore = metastore.drop(name);
     history.removeEndedRuns(name);
+    history.forgetCommits(name);
     entries.remove(REPAIR_CLAIMS_DIRECTORY + "/" + name);
     return wasInZooKeeper || wasInMetastore;
   }

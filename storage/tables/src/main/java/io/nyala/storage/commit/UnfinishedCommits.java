@@ -47,6 +47,14 @@ public record UnfinishedCommits(WriteTransactionService writes, DeferredDeletion
         .toList();
   }
 
+  /** Returns whether recovery can still change the rows that a statement has written. */
+  public boolean hasUnsettledWriteOf(String statementId) {
+    return entries().stream()
+        .anyMatch(
+            entry ->
+                entry.record().queryId().startsWith(statementId) && !entry.state().isApplied());
+  }
+
   /** Returns one entry for each write. A write can keep its intent record beside its decision. */
   private Collection<CommitLog.Entry> entries() {
     Map<String, CommitLog.Entry> byWrite = new LinkedHashMap<>();
