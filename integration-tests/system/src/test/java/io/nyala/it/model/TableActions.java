@@ -248,6 +248,10 @@ final class TableActions {
         .mayFailIf(
             step.site.isHost(table) || step.site.isGuest(table), ExpectedChange.SHARED_DIRECTORY)
         .mayFailIf(step.site.formerlyTransactional.contains(step.name), "still has the write ids")
+        // SET LOCATION creates no directory, and the metastore lists those of all partitions.
+        .mayFailIf(
+            table.dataPartitions().stream().map(table::rowsOf).anyMatch(List::isEmpty),
+            "Unable to list files")
         .then(step.name, converted -> converted.kind = ModelKind.FULL_ACID);
   }
 
