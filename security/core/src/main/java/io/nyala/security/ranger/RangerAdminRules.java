@@ -208,7 +208,9 @@ record RangerAdminRules(PrivilegeStore store, RightsChangeAudit audit, UserIdent
         old.isPresent()
             && (kind == WriteKind.UPDATE_KEEPING_EDITOR
                 || DelegatedAuthors.onlyRemovesMembers(old.get(), policy));
-    if (keepsAuthor) {
+    if (keepsAuthor && kind == WriteKind.UPDATE_KEEPING_EDITOR) {
+      DelegatedAuthors.keepAuthorForFormerMembers(old.get(), policy);
+    } else if (keepsAuthor) {
       DelegatedAuthors.keepAuthor(old.get(), policy);
     } else {
       DelegatedAuthors.setAuthor(policy, Optional.of(user.user()).filter(name -> isDelegated));

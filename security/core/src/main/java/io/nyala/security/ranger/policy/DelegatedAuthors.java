@@ -6,7 +6,6 @@ import io.nyala.spi.security.Sha256;
 import java.math.BigInteger;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -324,13 +323,18 @@ public final class DelegatedAuthors {
    */
   public static void keepAuthor(RangerPolicy old, RangerPolicy updated) {
     setOnly(updated, authorOf(old).isPresent() ? OPTION : EDITOR_OPTION, editorOf(old));
-    // A rule stays delegated if the members of a removed role take the role's place.
-    Set<Rule> delegated = new HashSet<>(delegatedRulesOf(old));
-    Set<String> texts = delegated.stream().map(Rule::text).collect(Collectors.toSet());
-    Set<Rule> added = rulesOf(updated);
-    added.removeAll(rulesOf(old));
-    added.stream().filter(rule -> texts.contains(rule.text())).forEach(delegated::add);
-    inherit(old, updated, delegated);
+    inheritRules(old, updated);
+  }
+
+  /**
+   * Like {@link #keepAuthor}, for an administrator's update that may add the former members of
+   * roles to the items of these roles. See {@link KeptRules}.
+   */
+  public static void keepAuthorForFormerMembers(RangerPolicy old, RangerPolicy updated) {
+    setOnly(updated, authorOf(old).isPresent() ? OPTION : EDITOR_OPTION, editorOf(old));
+    if (authorOf(old).isEmpty() && !delegatedRulesOf(old).isEmpty()) {
+      inherit(old, updated, new KeptRules(old, updated).separate());
+    }
   }
 
   /** Returns a text that is equal for policies of the platform with the same delegated rules. */
@@ -396,15 +400,22 @@ public final class DelegatedAuthors {
 
   private static Set<Rule> rulesOf(RangerPolicy policy) {
     Set<Rule> rules = new LinkedHashSet<>();
-    Stream.<RangerPolicyItem>concat(
+    itemsOf(policy).forEach(item -> rules.addAll(rulesOf(item)));
+    return rules;
+  }
+
+  static Set<Rule> rulesOf(RangerPolicyItem item) {
+    Set<Rule> rules = new LinkedHashSet<>();
+    item.getUsers().forEach(name -> rules.add(Rule.of(item, "user", name)));
+    item.getGroups().forEach(name -> rules.add(Rule.of(item, "group", name)));
+    item.getRoles().forEach(name -> rules.add(Rule.of(item, "role", name)));
+    return rules;
+  }
+
+  static List<RangerPolicyItem> itemsOf(RangerPolicy policy) {
+    return Stream.<RangerPolicyItem>concat(
             policy.getRowFilterPolicyItems().stream(), policy.getDataMaskPolicyItems().stream())
         .filter(Objects::nonNull)
-        .forEach(
-            item -> {
-              item.getUsers().forEach(name -> rules.add(Rule.of(item, "user", name)));
-              item.getGroups().forEach(name -> rules.add(Rule.of(item, "group", name)));
-              item.getRoles().forEach(name -> rules.add(Rule.of(item, "role", name)));
-            });
-    return rules;
+        .toList();
   }
 }

@@ -72,21 +72,26 @@ public final class DelegatedRules {
     }
     RangerPolicy copy = PolicyJson.copy(policy, RangerPolicy.class);
     PolicyJson.fillAbsentLists(copy);
-    copy.setRowFilterPolicyItems(without(copy.getRowFilterPolicyItems(), delegated));
-    copy.setDataMaskPolicyItems(without(copy.getDataMaskPolicyItems(), delegated));
+    DelegatedAuthors.itemsOf(copy).forEach(item -> remove(item, delegated));
+    removeItemsWithoutMembers(copy);
     return copy;
   }
 
-  private static <T extends RangerPolicyItem> List<T> without(List<T> items, Set<Rule> rules) {
-    List<T> remaining = new ArrayList<>();
-    for (T item : items) {
-      item.setUsers(without(item, "user", item.getUsers(), rules));
-      item.setGroups(without(item, "group", item.getGroups(), rules));
-      item.setRoles(without(item, "role", item.getRoles(), rules));
-      if (item.getUsers().size() + item.getGroups().size() + item.getRoles().size() > 0) {
-        remaining.add(item);
-      }
-    }
+  static void remove(RangerPolicyItem item, Set<Rule> rules) {
+    item.setUsers(without(item, "user", item.getUsers(), rules));
+    item.setGroups(without(item, "group", item.getGroups(), rules));
+    item.setRoles(without(item, "role", item.getRoles(), rules));
+  }
+
+  static void removeItemsWithoutMembers(RangerPolicy policy) {
+    policy.setRowFilterPolicyItems(withMembers(policy.getRowFilterPolicyItems()));
+    policy.setDataMaskPolicyItems(withMembers(policy.getDataMaskPolicyItems()));
+  }
+
+  private static <T extends RangerPolicyItem> List<T> withMembers(List<T> items) {
+    List<T> remaining = new ArrayList<>(items);
+    remaining.removeIf(
+        item -> item.getUsers().size() + item.getGroups().size() + item.getRoles().size() == 0);
     return remaining;
   }
 

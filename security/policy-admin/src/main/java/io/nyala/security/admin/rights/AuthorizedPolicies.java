@@ -5,6 +5,7 @@ import io.nyala.security.admin.store.PolicyStore;
 import io.nyala.security.kerberos.GroupProvider;
 import io.nyala.security.ranger.policy.DelegatedAuthors;
 import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.spi.error.NyalaException;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Set;
@@ -157,7 +158,13 @@ public final class AuthorizedPolicies {
     RangerPolicy old = requirePermission(request, current, CallerScope::mayReplace);
     boolean keepsAuthor =
         authorization.isAdministrator(request) && "true".equals(request.getParameter("keepAuthor"));
-    if (keepsAuthor || DelegatedAuthors.onlyRemovesMembers(old, policy)) {
+    if (keepsAuthor) {
+      try {
+        DelegatedAuthors.keepAuthorForFormerMembers(old, policy);
+      } catch (NyalaException e) {
+        throw PolicyAdminException.invalidRequest(String.valueOf(e.getMessage()));
+      }
+    } else if (DelegatedAuthors.onlyRemovesMembers(old, policy)) {
       DelegatedAuthors.keepAuthor(old, policy);
     } else {
       unauditedScopeOf(request).setAuthorOf(policy);
