@@ -186,6 +186,11 @@ record PolicyCleanup(
   /** Adds the members of the tenant's roles to the items that restrict them by a role. */
   private static boolean restrictMembers(
       RangerPolicy policy, List<Map.Entry<RangerRole, Set<String>>> implied) {
+    LeavingMembers.requireOneOwner(
+        policy,
+        item ->
+            implied.stream()
+                .anyMatch(role -> !Collections.disjoint(item.getRoles(), role.getValue())));
     boolean hasAdded = false;
     for (RangerPolicyItem item : LeavingMembers.restrictingItemsOf(policy)) {
       List<RangerRole> affected =

@@ -91,7 +91,9 @@ public final class DelegatedRules {
   private static <T extends RangerPolicyItem> List<T> withMembers(List<T> items) {
     List<T> remaining = new ArrayList<>(items);
     remaining.removeIf(
-        item -> item.getUsers().size() + item.getGroups().size() + item.getRoles().size() == 0);
+        item ->
+            item == null
+                || item.getUsers().size() + item.getGroups().size() + item.getRoles().size() == 0);
     return remaining;
   }
 

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.ranger.plugin.model.RangerPolicy;
@@ -24,12 +23,14 @@ final class KeptRules {
   private final List<Set<Rule>> before;
   private final List<Set<Rule>> after;
   private final Set<Rule> ofRemovedRoles;
+  private final boolean hasUnconfirmedRules;
 
   KeptRules(RangerPolicy old, RangerPolicy updated) {
     this.updated = updated;
     this.delegatedBefore = DelegatedAuthors.delegatedRulesOf(old);
     this.before = DelegatedAuthors.itemsOf(old).stream().map(DelegatedAuthors::rulesOf).toList();
     this.after = DelegatedAuthors.itemsOf(updated).stream().map(DelegatedAuthors::rulesOf).toList();
+    this.hasUnconfirmedRules = DelegatedAuthors.hasUnconfirmedRules(old);
     this.ofRemovedRoles = rolesIn(before);
     ofRemovedRoles.removeAll(rolesIn(after));
   }
@@ -46,20 +47,21 @@ final class KeptRules {
    * loses the delegated copy, whose item could otherwise outrank other rules of the platform.
    */
   Set<Rule> separate() {
-    Optional<List<Integer>> earliest = align(before, after);
-    Optional<List<Integer>> fromEnd = align(reversed(before), reversed(after));
-    if (earliest.isEmpty() || fromEnd.isEmpty()) {
-      return delegatedByText();
-    }
+    List<Set<Integer>> fromStart = align(before, after);
+    List<Set<Integer>> fromEnd = align(reversed(before), reversed(after));
     Set<Rule> ofPlatform = new HashSet<>();
     List<Set<Rule>> delegatedByItem = new ArrayList<>();
     for (int i = 0; i < after.size(); i++) {
-      int latest = before.size() - 1 - fromEnd.get().get(after.size() - 1 - i);
-      Set<Rule> item = after.get(i);
+      Set<Integer> reversedPositions = fromEnd.get(after.size() - 1 - i);
       List<Set<Rule>> origins =
-          before.subList(earliest.get().get(i), latest + 1).stream()
-              .filter(origin -> continues(origin, item))
+          fromStart.get(i).stream()
+              .filter(position -> reversedPositions.contains(before.size() - 1 - position))
+              .map(before::get)
               .toList();
+      if (origins.isEmpty() || hasUnconfirmedRules) {
+        return delegatedByText();
+      }
+      Set<Rule> item = after.get(i);
       Set<Rule> delegated = new HashSet<>();
       item.forEach(rule -> (isDelegated(rule, origins) ? delegated : ofPlatform).add(rule));
       delegatedByItem.add(delegated);
@@ -88,26 +90,41 @@ final class KeptRules {
     if (Collections.disjoint(roles, delegatedBefore)) {
       return false;
     }
-    throw new NyalaException(
+    throw unknownOwnerError(updated);
+  }
+
+  static NyalaException unknownOwnerError(RangerPolicy policy) {
+    return new NyalaException(
         ErrorCode.NOT_SUPPORTED,
         "Members cannot leave their role, because policy "
-            + updated.getId()
-            + " gives roles the same rule from the platform and from a delegated administrator."
+            + policy.getId()
+            + " has the same rule from the platform and from a delegated administrator."
             + " Drop the delegated rule, create it again, and repeat the command.");
   }
 
   /**
-   * Returns for each new item the position of the first old item that it can continue. Empty if the
-   * update does more than to add members and to remove roles.
+   * Returns for each new item the positions of the old items that it can continue, judging by the
+   * items before it. Only an item of removed roles can vanish.
    */
-  private Optional<List<Integer>> align(List<Set<Rule>> oldItems, List<Set<Rule>> newItems) {
-    List<Integer> positions = new ArrayList<>();
-    for (int i = 0; i < oldItems.size() && positions.size() < newItems.size(); i++) {
-      if (continues(oldItems.get(i), newItems.get(positions.size()))) {
-        positions.add(i);
+  private List<Set<Integer>> align(List<Set<Rule>> oldItems, List<Set<Rule>> newItems) {
+    List<Set<Integer>> positions = new ArrayList<>();
+    Set<Integer> previous = Set.of(-1);
+    for (Set<Rule> item : newItems) {
+      Set<Integer> found = new HashSet<>();
+      for (int last : previous) {
+        for (int i = last + 1; i < oldItems.size(); i++) {
+          if (continues(oldItems.get(i), item)) {
+            found.add(i);
+          }
+          if (!ofRemovedRoles.containsAll(oldItems.get(i))) {
+            break;
+          }
+        }
       }
+      positions.add(found);
+      previous = found;
     }
-    return Optional.of(positions).filter(found -> found.size() == newItems.size());
+    return positions;
   }
 
   private boolean continues(Set<Rule> oldItem, Set<Rule> newItem) {

@@ -1,5 +1,6 @@
 package io.nyala.security.ranger.policy;
 
+import io.nyala.security.ranger.policy.DelegatedAuthors.Rule;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
@@ -30,7 +32,12 @@ public final class LeavingMembers {
       BiConsumer<RangerPolicyItem, List<String>> setter) {}
 
   private record Leaver(
-      MemberKind kind, String name, Set<String> rolesBefore, Set<String> rolesAfter) {}
+      MemberKind kind, String name, Set<String> rolesBefore, Set<String> rolesAfter) {
+    boolean escapes(RangerPolicyItem item) {
+      return !Collections.disjoint(rolesBefore, item.getRoles())
+          && Collections.disjoint(rolesAfter, item.getRoles());
+    }
+  }
 
   private static final List<MemberKind> KINDS =
       List.of(
@@ -111,13 +118,12 @@ public final class LeavingMembers {
 
   /** Adds the members by name to the items that they would escape. Returns the added names. */
   public Set<String> keepRestrictedBy(RangerPolicy policy) {
+    requireOneOwner(policy, item -> leavers.stream().anyMatch(leaver -> leaver.escapes(item)));
     Set<String> added = new TreeSet<>();
     for (RangerPolicyItem item : restrictingItemsOf(policy)) {
       for (Leaver leaver : leavers) {
         List<String> named = new ArrayList<>(leaver.kind().ofItem().apply(item));
-        if (!Collections.disjoint(leaver.rolesBefore(), item.getRoles())
-            && Collections.disjoint(leaver.rolesAfter(), item.getRoles())
-            && !named.contains(leaver.name())) {
+        if (leaver.escapes(item) && !named.contains(leaver.name())) {
           named.add(leaver.name());
           leaver.kind().setter().accept(item, named);
           added.add(leaver.name());
@@ -125,6 +131,25 @@ public final class LeavingMembers {
       }
     }
     return added;
+  }
+
+  /**
+   * Refuses to keep members in an item that has both delegated rules and the platform's, because a
+   * name there cannot have a rule of each.
+   */
+  public static void requireOneOwner(RangerPolicy policy, Predicate<RangerPolicyItem> isLeft) {
+    Set<Rule> delegated = DelegatedAuthors.delegatedRulesOf(policy);
+    if (delegated.isEmpty()) {
+      return;
+    }
+    for (RangerPolicyItem item : restrictingItemsOf(policy)) {
+      Set<Rule> rules = DelegatedAuthors.rulesOf(item);
+      if (isLeft.test(item)
+          && !delegated.containsAll(rules)
+          && !Collections.disjoint(rules, delegated)) {
+        throw KeptRules.unknownOwnerError(policy);
+      }
+    }
   }
 
   /** Returns the denials, exceptions from grants, masks and row filters, without exemptions. */

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItemRowFilterInfo;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerRowFilterPolicyItem;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,6 +29,9 @@ final class KeptRulesTest {
           y E; x D    | y E; x D; x P       | x u; x v      | x u; x v      | x v
           x u         | x u; y S; x P       | x u; y S; x u | y S; x u      | y S; x u
           x D         | x D; y S; x u       | x u D; y S; x u | x D; y S; x u | y S; x u
+          x D         | x D; x v            | x v           | x v           | x v
+          x v         | x v; x P            | x v           | x v           | ''
+          x D; x v    | x D; x v; x P       | x v; x v      | x v           | x v
           x D         | x D; y P            | y P; x u D    | y P; x u D    | y P
           """)
   void aFormerMemberGetsARuleOfWhoeverRestrictedTheRole(
@@ -46,6 +50,14 @@ final class KeptRulesTest {
                 DelegatedAuthors.keepAuthorForFormerMembers(
                     takenOver("x D", all), policy(requested)))
         .hasMessageContaining("the same rule from the platform and from a delegated");
+  }
+
+  @Test
+  void nobodyLeavesAnItemOfTwoOwners() {
+    LeavingMembers.requireOneOwner(takenOver("x u", "x u; x P"), item -> true);
+    assertThatThrownBy(
+            () -> LeavingMembers.requireOneOwner(takenOver("x u", "x u P"), item -> true))
+        .hasMessageContaining("Members cannot leave their role");
   }
 
   private static RangerPolicy takenOver(String delegated, String all) {
