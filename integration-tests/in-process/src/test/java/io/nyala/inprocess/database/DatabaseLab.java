@@ -93,17 +93,12 @@ public final class DatabaseLab implements AutoCloseable {
   }
 
   /** Checks that no read is divided by a column through which a row could change its range. */
-  void assertOnlyKeysDivideReads() throws SQLException {
+  void assertOnlyFixedColumnsDivideReads() throws SQLException {
     execute(
         "CREATE TABLE keyed (id int PRIMARY KEY, version int)",
-        "INSERT INTO keyed VALUES (1, 1), (5, 5), (10, 10)",
-        "CREATE VIEW keyed_view AS SELECT * FROM keyed");
+        "INSERT INTO keyed VALUES (1, 1), (5, 5), (10, 10)");
     define("keyed", "", "partitionColumn", "id", "numPartitions", "3");
-    define("keyed_view", "", "partitionColumn", "id", "numPartitions", "3");
-    assertThat(admin.ask("SELECT * FROM keyed").log().toString()).contains(": 3 splits");
-    assertThat(admin.ask("SELECT * FROM keyed_view").log().toString()).contains(": 1 split");
     String alter = "ALTER TABLE keyed SET TBLPROPERTIES ('hive.sql.partitionColumn%s'='%s')";
-    run(alter.formatted("", "version"));
     assertThat(admin.ask("SELECT * FROM keyed").log().toString()).contains(": 1 split");
     assertThat(admin.ask(alter.formatted(".fixed", "yes")).error()).contains("true or false");
     run(alter.formatted(".fixed", "true"));

@@ -66,7 +66,7 @@ class DatabasePushDownTest {
           .contains(" WHERE ");
       lab.run("INSERT INTO one SELECT * FROM copy_two");
       assertThat(lab.run("SELECT * FROM copy_two EXCEPT SELECT * FROM one")).isEqualTo("[]");
-      lab.assertOnlyKeysDivideReads();
+      lab.assertOnlyFixedColumnsDivideReads();
     } finally {
       h2.stop();
     }

@@ -116,8 +116,8 @@ class MysqlTablesTest {
 
   @ParameterizedTest
   @EnumSource(AddOn.class)
-  void onlyAKeyOrAFixedColumnDividesARead(AddOn driver) throws Exception {
-    LABS.get(driver).assertOnlyKeysDivideReads();
+  void onlyAFixedColumnDividesARead(AddOn driver) throws Exception {
+    LABS.get(driver).assertOnlyFixedColumnsDivideReads();
   }
 
   @ParameterizedTest

@@ -180,8 +180,8 @@ class PostgresTablesTest {
   }
 
   @Test
-  void onlyAKeyOrAFixedColumnDividesARead() throws Exception {
-    lab.assertOnlyKeysDivideReads();
+  void onlyAFixedColumnDividesARead() throws Exception {
+    lab.assertOnlyFixedColumnsDivideReads();
   }
 
   @Test

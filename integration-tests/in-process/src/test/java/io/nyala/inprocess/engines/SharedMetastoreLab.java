@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.thrift.TException;
 
@@ -77,7 +78,7 @@ final class SharedMetastoreLab implements AutoCloseable {
             text,
             text,
             parameters,
-            false);
+            Optional.empty());
   }
 
   static List<Path> filesBelow(Path directory) throws IOException {

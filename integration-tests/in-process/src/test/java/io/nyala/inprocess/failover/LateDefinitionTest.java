@@ -9,33 +9,49 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.storage.metastore.edit.TableEditor;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.hadoop.hive.metastore.api.Database;
 import org.apache.hadoop.hive.metastore.api.EnvironmentContext;
+import org.apache.hadoop.hive.metastore.api.FieldSchema;
+import org.apache.hadoop.hive.metastore.api.GetPartitionsByNamesRequest;
 import org.apache.hadoop.hive.metastore.api.GetTableRequest;
+import org.apache.hadoop.hive.metastore.api.Partition;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
 import org.apache.thrift.TException;
 import org.apache.thrift.protocol.TBinaryProtocol;
 import org.apache.thrift.transport.TSocket;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Another engine changes a definition while a call with the older one is on its way. */
 @Tag("ci")
 final class LateDefinitionTest {
   private static final String ALTER = "alter_table_with_environment_context";
+  private static final String ALTER_PARTITIONS = "alter_partitions_with_environment_context";
+  private static final EnvironmentContext KEEP_STATISTICS =
+      new EnvironmentContext(Map.of("DO_NOT_UPDATE_STATS", "true"));
   private static final boolean IS_REAL =
       System.getProperty(MetastoreRelay.REAL_METASTORE_KEY) != null;
 
+  private static int tableCount;
   private static MetastoreRelay relay;
   private static LocalServer server;
   private static LocalServer.Client admin;
@@ -57,6 +73,11 @@ final class LateDefinitionTest {
     run("use late");
   }
 
+  @AfterEach
+  void checkConditionsAgain() {
+    server.metastore().ignoreConditions(false);
+  }
+
   @AfterAll
   static void stop() throws Exception {
     run("use default");
@@ -66,37 +87,196 @@ final class LateDefinitionTest {
     relay.close();
   }
 
+  /** Each case runs with a metastore that checks, and with one that does not. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       textBlock =
           """
-          a | create table a (n int)                             | alter table a add columns (m int)
-          b | create table b (n int)                             | alter table b rename to renamed
-          c | create view c as select 1 n                        | alter view c as select 2 n
-          d | create table d (n int)                             | insert into d values (1)
-          e | create transactional table e (n int) stored as orc | insert into e values (1)
+          create table %s (n int)                             | alter table %s add columns (m int)
+          create table %s (n int)                             | alter table %s set serde 'org.apache.hadoop.hive.serde2.OpenCSVSerde'
+          create view %s as select 1 n                        | alter view %s as select 2 n
+          create table %s (n int)                             | insert into %s values (1)
+          create transactional table %s (n int) stored as orc | insert into %s values (1)
           """)
-  void keepsNewerDefinition(String name, String create, String sql) throws Exception {
-    run(create);
-    setComment(name, "older", 1);
-    CompletableFuture<Boolean> reached =
-        relay.inject(IS_REAL && name.equals("e") ? "alter_table_req" : ALTER, Fault.HANG_BEFORE);
-    CompletableFuture<String> error = CompletableFuture.supplyAsync(() -> admin.ask(sql).error());
-    assertThat(reached.get(1, TimeUnit.MINUTES)).isTrue();
+  void keepsNewerDefinition(String create, String change) throws Exception {
+    for (boolean isUnchecked : List.of(false, true)) {
+      String name = newName();
+      String sql = change.formatted(name);
+      run(create.formatted(name));
+      setComment(name, "older", 1);
+      server.metastore().ignoreConditions(isUnchecked);
+      Table before = load(name);
 
-    setComment(name, "newer", 2);
-    relay.wake(true);
+      String message =
+          cross(
+              IS_REAL && create.contains("transactional") ? "alter_table_req" : ALTER,
+              sql,
+              () -> setComment(name, "newer", 2));
 
-    String message = error.get(1, TimeUnit.MINUTES);
-    assertThat(load(name).getParameters()).containsEntry("comment", "newer");
-    if (sql.startsWith("insert")) {
-      assertThat(message).isEmpty();
-      assertThat(admin.ask("select n from " + name).text()).isEqualTo("[[1]]");
-    } else {
-      assertThat(message).contains("run this statement again");
-      run(sql);
+      assertThat(load(name).getParameters()).containsEntry("comment", "newer");
+      assertThat(load(name).getSd()).isEqualTo(before.getSd());
+      if (sql.startsWith("insert")) {
+        assertThat(message).isEmpty();
+        assertThat(admin.ask("select n from " + name).text()).isEqualTo("[[1]]");
+      } else {
+        assertThat(message).contains("run this statement again");
+        run(sql);
+      }
     }
+  }
+
+  @Test
+  void keepsNewerColumnsThatTheLateOnesWouldNotAllow() throws Exception {
+    String name = newName();
+    run("create table " + name + " (n int)");
+
+    String message =
+        cross(
+            ALTER,
+            "alter table " + name + " add columns (m string)",
+            () -> changeTable(name, t -> t.getSd().addToCols(new FieldSchema("d", "int", "new"))));
+
+    assertThat(message).contains("run this statement again");
+    assertThat(load(name).getSd().getCols()).map(FieldSchema::getName).containsExactly("n", "d");
+  }
+
+  @Test
+  void keepsNewerPropertyWithTheSameTimeAfterAPause() throws Exception {
+    String name = newName();
+    run("create table " + name + " (n int)");
+    setComment(name, "older", 1);
+
+    String message =
+        cross(
+            ALTER,
+            "alter table " + name + " add columns (m int)",
+            () -> {
+              setComment(name, "newer", 1);
+              Thread.sleep(2_100);
+            });
+
+    assertThat(message).contains("run this statement again");
+    assertThat(load(name).getParameters()).containsEntry("comment", "newer");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " partitioned by (p int)"})
+  void renameKeepsNewerLocation(String partitioning) throws Exception {
+    for (boolean isUnchecked : List.of(false, true)) {
+      String name = newName();
+      run("create transactional table %s (n int)%s stored as orc".formatted(name, partitioning));
+      setComment(name, "older", 1);
+      server.metastore().ignoreConditions(isUnchecked);
+      String location = load(name).getSd().getLocation() + "_elsewhere";
+
+      String message =
+          cross(
+              ALTER,
+              "alter table %1$s rename to %1$s_renamed".formatted(name),
+              () ->
+                  changeTable(
+                      name,
+                      table -> {
+                        table.getSd().setLocation(location);
+                        table.putToParameters("transient_lastDdlTime", "2");
+                      }));
+
+      assertThat(load(message.isEmpty() ? name + "_renamed" : name).getSd().getLocation())
+          .as(message)
+          .isEqualTo(location);
+    }
+  }
+
+  @Test
+  void renameKeepsRowsAndNewerProperty() throws Exception {
+    String name = newName();
+    run("create table " + name + " (n int)");
+    run("insert into " + name + " values (1)");
+    setComment(name, "older", 1);
+    server.metastore().ignoreConditions(true);
+
+    String message =
+        cross(
+            ALTER,
+            "alter table %1$s rename to %1$s_renamed".formatted(name),
+            () -> setComment(name, "newer", 2));
+
+    String current = message.isEmpty() ? name + "_renamed" : name;
+    assertThat(load(current).getParameters()).containsEntry("comment", "newer");
+    assertThat(admin.ask("select n from " + current).text()).isEqualTo("[[1]]");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          alter table %s partition (p=1) set fileformat orc          | 1 | run this statement again
+          alter table %s partition (p=1) rename to partition (p=2)   | 2 |
+          insert into %s partition (p=1) values (2)                  | 1 |
+          """)
+  void keepsNewerLocationOfPartition(String change, String value, @Nullable String error)
+      throws Exception {
+    String name = newName();
+    run("create external table " + name + " (n int) partitioned by (p int)");
+    run("alter table " + name + " add partition (p=1)");
+    Partition partition = loadPartition(name, "1");
+    String location = partition.getSd().getLocation() + "_elsewhere";
+    partition.getSd().setLocation(location);
+
+    String message =
+        cross(
+            change.contains("rename") ? "rename_partition" : ALTER_PARTITIONS,
+            change.formatted(name),
+            () ->
+                otherEngine.alter_partitions_with_environment_context(
+                    "late", name, List.of(partition), KEEP_STATISTICS));
+
+    assertThat(message).matches(error == null ? "" : "(?s).*" + error + ".*");
+    assertThat(loadPartition(name, value).getSd()).isEqualTo(partition.getSd());
+  }
+
+  @Test
+  void keepsNewerOwnerOfDatabase() throws Exception {
+    Database database = otherEngine.get_database("late");
+    database.setOwnerName("newer");
+
+    String message =
+        cross(
+            "alter_database",
+            "alter database late set dbproperties ('a'='b')",
+            () -> otherEngine.alter_database("late", database));
+
+    assertThat(message).contains("run this statement again");
+    assertThat(otherEngine.get_database("late")).isEqualTo(database);
+  }
+
+  @Test
+  void viewKeepsPropertyThatTheCacheLacks() throws Exception {
+    String name = newName();
+    run("create view " + name + " as select 1 n");
+    run("select * from " + name);
+    setComment(name, "newer", 2);
+
+    run("alter view " + name + " as select 2 n");
+
+    assertThat(load(name).getParameters()).containsEntry("comment", "newer");
+  }
+
+  @Test
+  void manyPartitionsAreStoredInOneCall() {
+    String name = newName();
+    run("create external table " + name + " (n int) partitioned by (p int, q int)");
+    run(
+        IntStream.range(0, 150)
+            .mapToObj(q -> "partition (p=1, q=" + q + ")")
+            .collect(Collectors.joining(" ", "alter table " + name + " add ", "")));
+
+    run("alter table " + name + " partition (p=1) set fileformat orc");
+
+    assertThat(admin.ask("describe formatted " + name + " partition (p=1, q=149)").text())
+        .contains("OrcSerde");
   }
 
   @ParameterizedTest
@@ -124,6 +304,33 @@ final class LateDefinitionTest {
         .contains("secret", fault == Fault.HANG_BEFORE ? "newer" : "older");
   }
 
+  private interface OtherChange {
+    void run() throws Exception;
+  }
+
+  /** Makes another change while a call of {@code sql} is on its way, and returns the error. */
+  private static String cross(String call, String sql, OtherChange other) throws Exception {
+    CompletableFuture<Boolean> reached = relay.inject(call, Fault.HANG_BEFORE);
+    CompletableFuture<String> error = CompletableFuture.supplyAsync(() -> admin.ask(sql).error());
+    try {
+      assertThat(reached.get(1, TimeUnit.MINUTES)).isTrue();
+      other.run();
+    } finally {
+      relay.wake(true);
+    }
+    return error.get(1, TimeUnit.MINUTES);
+  }
+
+  private static String newName() {
+    return "t" + tableCount++;
+  }
+
+  private static Partition loadPartition(String table, String value) throws TException {
+    GetPartitionsByNamesRequest request = new GetPartitionsByNamesRequest("late", table);
+    request.setNames(List.of("p=" + value));
+    return otherEngine.get_partitions_by_names_req(request).getPartitions().get(0);
+  }
+
   private static void run(String sql) {
     assertThat(admin.ask(sql).error()).as(sql).isEmpty();
   }
@@ -133,11 +340,18 @@ final class LateDefinitionTest {
   }
 
   private static void setComment(String name, String comment, int time) throws TException {
+    changeTable(
+        name,
+        table -> {
+          table.putToParameters("comment", comment);
+          table.putToParameters("transient_lastDdlTime", Integer.toString(time));
+        });
+  }
+
+  private static void changeTable(String name, Consumer<Table> change) throws TException {
     Table table = load(name);
-    table.putToParameters("comment", comment);
-    table.putToParameters("transient_lastDdlTime", Integer.toString(time));
+    change.accept(table);
     table.getParameters().remove("COLUMN_STATS_ACCURATE");
-    otherEngine.alter_table_with_environment_context(
-        "late", name, table, new EnvironmentContext(Map.of("DO_NOT_UPDATE_STATS", "true")));
+    otherEngine.alter_table_with_environment_context("late", name, table, KEEP_STATISTICS);
   }
 }

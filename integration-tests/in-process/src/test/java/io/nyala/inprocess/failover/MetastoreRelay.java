@@ -106,7 +106,7 @@ final class MetastoreRelay implements AutoCloseable {
       to.setTcpNoDelay(true);
       InputStream in = from.getInputStream();
       for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
-        if (!survives(new String(buffer, 0, Math.min(count, 100), ISO_8859_1), carriesRequests)) {
+        if (!survives(new String(buffer, 0, count, ISO_8859_1), carriesRequests)) {
           return;
         }
         to.getOutputStream().write(buffer, 0, count);
@@ -116,11 +116,13 @@ final class MetastoreRelay implements AutoCloseable {
     }
   }
 
-  /** A request and its reply both begin with the length and the name of the call. */
-  private boolean survives(String header, boolean isRequest) {
+  /**
+   * A request and its reply both have the length and the name of the call, perhaps after a read.
+   */
+  private boolean survives(String bytes, boolean isRequest) {
     Plan due = plan.get();
     if (due != null
-        && header.contains((char) due.call().length() + due.call())
+        && bytes.contains((char) due.call().length() + due.call())
         && isRequest == (due.fault() == Fault.LOSE_REQUEST || due.fault() == Fault.HANG_BEFORE)
         && plan.compareAndSet(due, null)) {
       if (due.fault() == Fault.LOSE_REQUEST || due.fault() == Fault.LOSE_REPLY) {

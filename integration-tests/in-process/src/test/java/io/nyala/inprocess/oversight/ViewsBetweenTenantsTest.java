@@ -312,12 +312,9 @@ final class ViewsBetweenTenantsTest {
 
     // Another engine keeps the record of the earlier text, and earlier releases stored none.
     for (Map<String, String> parameters : List.of(view.parameters(), Map.<String, String>of())) {
-      cluster
-          .server
-          .storage()
-          .editors()
-          .catalogEditor()
-          .createView(view.name(), "ann", view.columns(), 0, text, text, parameters, true);
+      var editor = cluster.server.storage().editors().catalogEditor();
+      var current = cluster.server.storage().catalog().metastore().table(view.name());
+      editor.createView(view.name(), "ann", view.columns(), 0, text, text, parameters, current);
       assertDenied("uma", "b.v#");
       assertReads("bob", "b.v#");
     }

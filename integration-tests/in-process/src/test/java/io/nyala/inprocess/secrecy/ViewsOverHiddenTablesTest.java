@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.Logger;
@@ -474,7 +475,7 @@ final class ViewsOverHiddenTablesTest {
                 "default",
                 "view.sqlConfig.spark.sql.session.timeZone",
                 "+18:00"),
-            false);
+            Optional.empty());
   }
 
   private static String askElsewhere(String user, TestAccessControl rights, String sql) {

@@ -120,6 +120,7 @@ final class DeletionGateTest {
               "CatalogEditor",
               "AcidStatisticsWriter",
               "IcebergConditions",
+              "DefinitionGuard",
               "MetastoreCommits",
               "Hive3CompatibleClient"),
           new Gate(

@@ -322,12 +322,11 @@ public final class DatabaseStatements {
       throw StatementContext.databaseNotFound(name);
     }
     return CatalogStatementFactory.rehearsableAction(
-        () ->
-            editor.alter(
-                change.apply(
-                    metastore
-                        .database(name)
-                        .orElseThrow(() -> StatementContext.databaseNotFound(name)))));
+        () -> {
+          DatabaseInfo seen =
+              metastore.database(name).orElseThrow(() -> StatementContext.databaseNotFound(name));
+          editor.alter(seen, change.apply(seen));
+        });
   }
 
   private static String authorizeDatabaseLocation(

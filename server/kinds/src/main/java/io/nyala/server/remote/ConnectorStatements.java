@@ -216,10 +216,11 @@ final class ConnectorStatements {
     requireOnConnector(context, ALTER, name.name());
     return CatalogStatementFactory.action(
         () -> {
-          ConnectorInfo changed = change.apply(load(name.name()));
+          ConnectorInfo seen = load(name.name());
+          ConnectorInfo changed = change.apply(seen);
           authorizeDefinition(context, changed, !changed.owner().equals(context.user()));
           requireAllowedServers(context, changed);
-          store.alter(changed);
+          store.alter(seen, changed);
         });
   }
 

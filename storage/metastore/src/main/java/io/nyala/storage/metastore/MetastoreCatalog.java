@@ -20,6 +20,7 @@ import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.metastore.client.CatalogChangeTracer;
 import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.CatalogRouter;
+import io.nyala.storage.metastore.client.CatalogSource;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.client.NotificationLogCheck;
@@ -29,7 +30,6 @@ import io.nyala.storage.metastore.location.LocationLoader;
 import io.nyala.storage.metastore.model.DatabaseInfo;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.NewTable;
-import io.nyala.storage.metastore.model.ProcessorCapabilities;
 import io.nyala.storage.metastore.model.SparkDefinitions;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.metastore.model.TableSummary;
@@ -668,11 +668,7 @@ public final class MetastoreCatalog implements AutoCloseable {
   }
 
   public List<Partition> partitionsByNames(TableName name, List<String> names) {
-    GetPartitionsByNamesRequest request =
-        new GetPartitionsByNamesRequest(name.database(), name.table());
-    request.setNames(names);
-    request.setProcessorCapabilities(ProcessorCapabilities.DECLARED_CAPABILITIES);
-    request.setProcessorIdentifier(ProcessorCapabilities.PROCESSOR_NAME);
+    GetPartitionsByNamesRequest request = CatalogSource.partitionRequest(name, names);
     return router.callIdempotent(
         name,
         "get the partitions of " + name,

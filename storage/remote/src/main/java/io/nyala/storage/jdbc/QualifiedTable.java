@@ -118,23 +118,6 @@ record QualifiedTable(List<String> qualifiers, String name) {
         dialect.hasCatalogsInsteadOfSchemas() ? connection.getCatalog() : connection.getSchema());
   }
 
-  /** Lists the columns of the primary key; empty for a view or a table without one. */
-  List<String> primaryKey(Connection connection, DatabaseDialect dialect) throws SQLException {
-    List<String> columns = new ArrayList<>();
-    Optional<String> namespace = namespace(connection, dialect);
-    if (namespace.isEmpty()) {
-      return columns;
-    }
-    String schema = dialect.hasCatalogsInsteadOfSchemas() ? null : namespace.get();
-    try (ResultSet key =
-        connection.getMetaData().getPrimaryKeys(catalog(dialect, namespace.get()), schema, name)) {
-      while (key.next()) {
-        columns.add(key.getString("COLUMN_NAME"));
-      }
-    }
-    return columns;
-  }
-
   private @Nullable String catalog(DatabaseDialect dialect, String namespace) {
     if (dialect.hasCatalogsInsteadOfSchemas()) {
       return namespace;

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * and times are handled as seconds since 1970.
  *
  * <p>Each range has its own transaction, so a row that moves to another range could be missed or
- * read twice. A read is therefore divided only by a column of the primary key, or by one that the
- * table declares as fixed.
+ * read twice. Even a primary key can change, so a read is divided only by a column that the table
+ * declares as fixed.
  */
 final class SplitRanges {
   private static final Logger LOG = LoggerFactory.getLogger(SplitRanges.class);
@@ -96,37 +96,15 @@ final class SplitRanges {
   }
 
   private boolean rowsStayInTheirRanges() {
-    if (new JdbcProperties(table).isSplitColumnFixed()
-        || primaryKey().contains(splitColumn.name())) {
+    if (new JdbcProperties(table).isSplitColumnFixed()) {
       return true;
     }
     LOG.warn(
-        "Table {} is read by one task, because no primary key with its {} was found. If that column"
-            + " never changes, set the table property {} to true",
+        "Table {} is read by one task. If its {} never changes, set the table property {} to true",
         table.name(),
         JdbcProperties.SPLIT_COLUMN,
         JdbcProperties.SPLIT_COLUMN_IS_FIXED);
     return false;
-  }
-
-  private List<String> primaryKey() {
-    Optional<QualifiedTable> name = describedTable.name();
-    if (name.isEmpty()) {
-      return List.of();
-    }
-    try (DatabaseSession session =
-        new DatabaseSession(describedTable.login(), DatabaseSession.Purpose.DESCRIBE)) {
-      return session.runInterruptibly(
-          "read the primary key of table " + table.name(),
-          connection -> {
-            try {
-              return name.get().primaryKey(connection, session.dialect());
-            } catch (SQLException e) {
-              LOG.debug("No key of {}: SQLSTATE {}", table.name(), e.getSQLState());
-              return List.of();
-            }
-          });
-    }
   }
 
   private List<BoundSql> split(TranslatedSelect select, int count) {

@@ -74,7 +74,7 @@ public final class ViewStatements {
                 statement.queryText(),
                 analysis.expandedText(),
                 withAuthor(context, analysis, parameters),
-                existing.isPresent()));
+                existing.map(editor::reloadView)));
   }
 
   /**
@@ -88,20 +88,22 @@ public final class ViewStatements {
     TableSnapshot view = requireAlterableView(context, statement);
     int keyCount = PartitionedViews.checkAlter(context, view, columns);
     new PolicyPreservation(context, view).checkViewColumns(columns);
-    Map<String, String> parameters = withoutSparkDefinition(view.parameters());
-    parameters.keySet().removeIf(key -> SessionSetting.find(key).isPresent());
-    parameters.putAll(analysis.settings());
     return CatalogStatementFactory.rehearsableAction(
-        () ->
-            editor.createView(
-                name,
-                view.owner(),
-                columns,
-                keyCount,
-                statement.definition().queryText(),
-                analysis.expandedText(),
-                withAuthor(context, analysis, parameters),
-                true));
+        () -> {
+          TableSnapshot current = editor.reloadView(view);
+          Map<String, String> parameters = withoutSparkDefinition(current.parameters());
+          parameters.keySet().removeIf(key -> SessionSetting.find(key).isPresent());
+          parameters.putAll(analysis.settings());
+          editor.createView(
+              name,
+              current.owner(),
+              columns,
+              keyCount,
+              statement.definition().queryText(),
+              analysis.expandedText(),
+              withAuthor(context, analysis, parameters),
+              Optional.of(current));
+        });
   }
 
   private static Map<String, String> withAuthor(

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.hadoop.hive.metastore.api.ClientCapabilities;
 import org.apache.hadoop.hive.metastore.api.ClientCapability;
+import org.apache.hadoop.hive.metastore.api.GetPartitionsByNamesRequest;
 import org.apache.hadoop.hive.metastore.api.GetTableRequest;
 import org.apache.hadoop.hive.metastore.api.NoSuchObjectException;
 import org.apache.hadoop.hive.metastore.api.Table;
@@ -61,10 +62,7 @@ public interface CatalogSource {
    * metastore's backing database treats different names as equal.
    */
   default Optional<Table> table(TableName name) {
-    GetTableRequest request = new GetTableRequest(name.database(), name.table());
-    request.setCapabilities(new ClientCapabilities(List.of(ClientCapability.INSERT_ONLY_TABLES)));
-    request.setProcessorCapabilities(ProcessorCapabilities.DECLARED_CAPABILITIES);
-    request.setProcessorIdentifier(ProcessorCapabilities.PROCESSOR_NAME);
+    GetTableRequest request = tableRequest(name);
     return call(
         name,
         "get table " + name,
@@ -77,6 +75,25 @@ public interface CatalogSource {
             return Optional.empty();
           }
         });
+  }
+
+  /** Returns the request for a table, with the capabilities of Nyala. */
+  static GetTableRequest tableRequest(TableName name) {
+    GetTableRequest request = new GetTableRequest(name.database(), name.table());
+    request.setCapabilities(new ClientCapabilities(List.of(ClientCapability.INSERT_ONLY_TABLES)));
+    request.setProcessorCapabilities(ProcessorCapabilities.DECLARED_CAPABILITIES);
+    request.setProcessorIdentifier(ProcessorCapabilities.PROCESSOR_NAME);
+    return request;
+  }
+
+  /** Returns the request for partitions, with the capabilities of Nyala. */
+  static GetPartitionsByNamesRequest partitionRequest(TableName name, List<String> partitions) {
+    GetPartitionsByNamesRequest request =
+        new GetPartitionsByNamesRequest(name.database(), name.table());
+    request.setNames(partitions);
+    request.setProcessorCapabilities(ProcessorCapabilities.DECLARED_CAPABILITIES);
+    request.setProcessorIdentifier(ProcessorCapabilities.PROCESSOR_NAME);
+    return request;
   }
 
   /** Runs an idempotent call of the metastore's interface about one table. */

@@ -1,8 +1,10 @@
 package io.nyala.storage.metastore.client;
 
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.NyalaException;
 import java.util.Map;
 import org.apache.hadoop.hive.metastore.api.EnvironmentContext;
+import org.apache.hadoop.hive.metastore.api.InvalidOperationException;
 import org.apache.hadoop.hive.metastore.api.MetaException;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
@@ -17,10 +19,14 @@ import org.slf4j.LoggerFactory;
  * <p>Every change stores the whole entry. A lock does not order such calls, because a paused
  * process loses its lock and Spark takes none. Each call therefore demands that the entry still has
  * the time of the last DDL statement that the caller saw (HIVE-26882). Hive 3.1 ignores the demand.
- * Iceberg tables have {@link IcebergConditions}. Thread-safe.
+ * {@link CrossingChanges} repairs what the metastore lets pass. Iceberg tables have {@link
+ * IcebergConditions}. Thread-safe.
  */
 public final class DefinitionGuard {
   private static final Logger LOG = LoggerFactory.getLogger(DefinitionGuard.class);
+
+  private static final String TYPE_COMPARISON_KEY =
+      "metastore.disallow.incompatible.col.type.changes";
 
   private volatile boolean isUncheckable;
 
@@ -30,25 +36,49 @@ public final class DefinitionGuard {
     void send(ThriftHiveMetastore.Iface client, EnvironmentContext options) throws TException;
   }
 
-  /** Returns a call that fails if a DDL statement has changed the entry since {@code stored}. */
+  /** Returns a call that stores {@code changed}, unless the entry differs from {@code stored}. */
   public MetastoreCall<Boolean> unlessChangedSince(
-      Table stored, EnvironmentContext options, Alter alter) {
+      Table stored, Table changed, EnvironmentContext options, Alter alter) {
     Map<String, String> parameters = stored.isSetParameters() ? stored.getParameters() : Map.of();
-    String time = parameters.get(IcebergConditions.LAST_DDL_TIME);
-    if (time == null
-        || parameters.containsKey(IcebergConditions.METADATA_FILE)
+    if (parameters.containsKey(IcebergConditions.METADATA_FILE)
         || IcebergConditions.hasCondition(options)) {
       return MetastoreCall.of(client -> alter.send(client, options));
     }
+    String time = parameters.get(IcebergConditions.LAST_DDL_TIME);
     EnvironmentContext conditional = options.deepCopy();
-    IcebergConditions.condition(IcebergConditions.LAST_DDL_TIME, time)
-        .forEach(conditional::putToProperties);
-    return MetastoreCall.of(
-        client -> {
-          if (isUncheckable || !isChecked(client, conditional, alter)) {
-            alter.send(client, options);
-          }
-        });
+    if (time != null) {
+      IcebergConditions.condition(IcebergConditions.LAST_DDL_TIME, time)
+          .forEach(conditional::putToProperties);
+    }
+    return CrossingChanges.ofTable(
+        stored,
+        changed,
+        options,
+        MetastoreCall.of(
+            client -> {
+              if (time == null || isUncheckable || !isChecked(client, conditional, alter)) {
+                alter.send(client, options);
+              }
+            }));
+  }
+
+  /** Stores a table, even if its column types are incompatible with the stored ones by position. */
+  public static void storeWithAnyTypes(
+      ThriftHiveMetastore.Iface client, TableName name, Table table, EnvironmentContext options)
+      throws TException {
+    try {
+      client.alter_table_with_environment_context(name.database(), name.table(), table, options);
+    } catch (InvalidOperationException e) {
+      if (!String.valueOf(e.getMessage()).contains("types incompatible")) {
+        throw e;
+      }
+      client.setMetaConf(TYPE_COMPARISON_KEY, "false"); // applies only to this connection
+      try {
+        client.alter_table_with_environment_context(name.database(), name.table(), table, options);
+      } finally {
+        client.setMetaConf(TYPE_COMPARISON_KEY, "true");
+      }
+    }
   }
 
   /**
@@ -81,18 +111,15 @@ public final class DefinitionGuard {
       return true;
     } catch (MetaException e) {
       if (IcebergConditions.isConflict(e)) {
-        throw new MetaException(
-            "The table has been modified by another statement in the meantime. Check its"
-                + " definition, and run this statement again");
+        throw CrossingChanges.conflict("table");
       }
       if (!cannotCheck(String.valueOf(e.getMessage()))) {
         throw e;
       }
       isUncheckable = true;
       LOG.warn(
-          "The metastore cannot check changes of tables, so a late call can replace a newer"
-              + " definition. The check needs direct SQL for DDL, and a database other than Derby or Oracle:"
-              + " {}",
+          "The metastore cannot check changes of tables, so Nyala undoes a late call afterwards."
+              + " The check needs direct SQL for DDL, and a database other than Derby or Oracle: {}",
           e.getMessage());
       return false;
     }

@@ -35,7 +35,6 @@ import org.apache.hadoop.hive.metastore.api.PrimaryKeysRequest;
 import org.apache.hadoop.hive.metastore.api.SQLAllTableConstraints;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.hadoop.hive.metastore.api.TableMeta;
-import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
 import org.apache.hadoop.hive.metastore.api.UniqueConstraintsRequest;
 import org.apache.hadoop.hive.metastore.api.WriteNotificationLogBatchRequest;
 import org.apache.hadoop.hive.metastore.api.WriteNotificationLogBatchResponse;
@@ -52,13 +51,14 @@ import org.apache.thrift.protocol.TProtocol;
  * replaces that call with older calls for as long as the connection lasts. Used by one thread at a
  * time, like the connection.
  */
-final class Hive3CompatibleClient extends ThriftHiveMetastore.Client {
+final class Hive3CompatibleClient extends ReadingAheadClient {
   private static final String GET_PARTITIONS_BY_NAMES_METHOD = "get_partitions_by_names_req";
 
   /** A well-formed partition name that selects nothing, for calls that only probe the server. */
   private static final String NO_PARTITION = "none=none";
 
   private final Set<String> methodsUnknownToServer = new HashSet<>();
+  private boolean isVersionKnown;
 
   Hive3CompatibleClient(TProtocol protocol) {
     super(protocol);
@@ -115,13 +115,16 @@ final class Hive3CompatibleClient extends ThriftHiveMetastore.Client {
   @Override
   public GetPartitionsByNamesResult get_partitions_by_names_req(GetPartitionsByNamesRequest request)
       throws TException {
-    return callWithFallback(
-        GET_PARTITIONS_BY_NAMES_METHOD,
-        () -> super.get_partitions_by_names_req(request),
-        () ->
-            new GetPartitionsByNamesResult(
-                get_partitions_by_names(
-                    request.getDb_name(), request.getTbl_name(), request.getNames())));
+    GetPartitionsByNamesResult result =
+        callWithFallback(
+            GET_PARTITIONS_BY_NAMES_METHOD,
+            () -> super.get_partitions_by_names_req(request),
+            () ->
+                new GetPartitionsByNamesResult(
+                    get_partitions_by_names(
+                        request.getDb_name(), request.getTbl_name(), request.getNames())));
+    isVersionKnown = true;
+    return result;
   }
 
   @Override
@@ -177,6 +180,13 @@ final class Hive3CompatibleClient extends ThriftHiveMetastore.Client {
       }
     }
     super.alter_table_with_environment_context(database, name, table, context);
+  }
+
+  /** Returns whether the server is Hive 3. May ask it about the given table. */
+  boolean isHive3(String database, String table) throws TException {
+    return isVersionKnown
+        ? methodsUnknownToServer.contains(GET_PARTITIONS_BY_NAMES_METHOD)
+        : isHive3(database, table, NO_PARTITION);
   }
 
   private boolean isHive3(String database, String table, String partition) throws TException {

@@ -133,7 +133,8 @@ public final class AcidStatisticsWriter {
           table.name(),
           isAfterLostReply -> {
             List<Partition> altered = new ArrayList<>();
-            for (Partition partition : catalog.partitionsByNames(table.name(), batch)) {
+            LoadedPartitions loaded = new LoadedPartitions(catalog, table.name(), batch);
+            for (Partition partition : loaded.all()) {
               Map<String, String> changed =
                   updates
                       .get(PartitionNames.buildName(keys, partition.getValues()))
@@ -143,7 +144,7 @@ public final class AcidStatisticsWriter {
                 altered.add(partition);
               }
             }
-            alterPartitions(table.name(), altered, writeIdentity);
+            alterPartitions(table.name(), loaded, altered, writeIdentity);
           });
     }
   }
@@ -180,6 +181,7 @@ public final class AcidStatisticsWriter {
                 .definitionGuard()
                 .unlessChangedSince(
                     stored,
+                    table,
                     CatalogEditor.keepStatisticsContext(),
                     (c, sent) -> {
                       request.setEnvironmentContext(sent);
@@ -188,7 +190,10 @@ public final class AcidStatisticsWriter {
   }
 
   private void alterPartitions(
-      TableName name, List<Partition> partitions, Optional<TransactionalWrite> writeIdentity) {
+      TableName name,
+      LoadedPartitions loaded,
+      List<Partition> partitions,
+      Optional<TransactionalWrite> writeIdentity) {
     if (partitions.isEmpty()) {
       return;
     }
@@ -207,7 +212,7 @@ public final class AcidStatisticsWriter {
             name,
             "update the statistics of " + name,
             ChangeStep.REPEATABLE,
-            c -> c.alter_partitions_req(request));
+            loaded.guard(partitions, c -> c.alter_partitions_req(request)));
   }
 
   /**

@@ -221,6 +221,8 @@ public final class CatalogEditor {
    * @param partitionColumnCount how many of the last columns are partition columns
    * @param originalText the query as written
    * @param expandedText the query with all names qualified
+   * @param replaced the view as the statement has seen it, if it exists
+   * @throws NyalaException STALE_SNAPSHOT if that view has changed since
    */
   public void createView(
       TableName name,
@@ -230,7 +232,7 @@ public final class CatalogEditor {
       String originalText,
       String expandedText,
       Map<String, String> parameters,
-      boolean replace) {
+      Optional<TableSnapshot> replaced) {
     catalog.externalCatalogs().requireInMetastore(name.database(), "CREATE VIEW");
     StorageDescriptor storage = StorageFormats.toStorageDescriptor(StorageFormats.text(Map.of()));
     storage.getSerdeInfo().setSerializationLib(null);
@@ -250,24 +252,53 @@ public final class CatalogEditor {
             viewParameters);
     view.setViewOriginalText(originalText);
     view.setViewExpandedText(expandedText);
-    if (replace) {
-      Table replaced = catalog.loadTable(name);
-      catalog
-          .router()
-          .changeExactlyOnce(
-              "replace view " + name,
-              replaced == null
-                  ? ChangeStep.UNTRACEABLE
-                  : CatalogChangeTracer.stampAlteredTable(replaced, view),
-              storeCall(
-                  name,
-                  replaced == null ? view : replaced,
-                  view,
-                  new EnvironmentContext(new HashMap<>())));
-    } else {
-      createInMetastore(view, false);
+    try {
+      if (replaced.isPresent()) {
+        replaceView(replaced.get(), view);
+      } else {
+        createInMetastore(view, false);
+      }
+    } finally {
+      catalog.invalidate(name);
     }
+  }
+
+  /**
+   * Returns the stored state of a view, which may be newer than the cached one.
+   *
+   * @throws NyalaException STALE_SNAPSHOT if the owner has changed, on whom rights may depend
+   */
+  public TableSnapshot reloadView(TableSnapshot view) {
+    TableSnapshot current =
+        MetastoreObjects.table(loadOrThrow(catalog, view.name()), view.snapshotId());
+    if (!current.owner().equals(view.owner())) {
+      throw viewChanged(view.name());
+    }
+    return current;
+  }
+
+  private NyalaException viewChanged(TableName name) {
     catalog.invalidate(name);
+    return new NyalaException(
+        ErrorCode.STALE_SNAPSHOT,
+        "Another statement has changed view " + name + "; run this statement again");
+  }
+
+  private void replaceView(TableSnapshot seen, Table view) {
+    TableName name = seen.name();
+    Table stored = loadOrThrow(catalog, name);
+    TableSnapshot current = MetastoreObjects.table(stored, seen.snapshotId());
+    if (!current.isView()
+        || !current.owner().equals(seen.owner())
+        || !current.parameters().equals(seen.parameters())) {
+      throw viewChanged(name);
+    }
+    catalog
+        .router()
+        .changeExactlyOnce(
+            "replace view " + name,
+            CatalogChangeTracer.stampAlteredTable(stored, view),
+            storeCall(name, stored, view, new EnvironmentContext(new HashMap<>())));
   }
 
   private boolean createInMetastore(Table table, boolean ifNotExists) {
@@ -631,11 +662,13 @@ public final class CatalogEditor {
         loadOrThrow(catalog, name).getPartitionKeys().stream().map(key -> key.getName()).toList();
     List<String> names = List.copyOf(edits.keySet());
     for (int from = 0; from < names.size(); from += PARTITIONS_PER_CALL) {
-      List<Partition> batch =
-          catalog.partitionsByNames(
-              name, names.subList(from, Math.min(names.size(), from + PARTITIONS_PER_CALL)));
+      LoadedPartitions batch =
+          new LoadedPartitions(
+              catalog,
+              name,
+              names.subList(from, Math.min(names.size(), from + PARTITIONS_PER_CALL)));
       boolean hasChanged = false;
-      for (Partition partition : batch) {
+      for (Partition partition : batch.all()) {
         Partition before = partition.deepCopy();
         Objects.requireNonNull(edits.get(PartitionNames.buildName(keys, partition.getValues())))
             .accept(partition);
@@ -643,24 +676,17 @@ public final class CatalogEditor {
       }
       // The rollback of a refused change must not depend on the refused call.
       if (hasChanged) {
-        storePartitions(name, batch);
+        storePartitions(name, batch.storeCall(batch.all()));
       }
     }
     alterTable(name, table -> table.putToParameters(stampParameter, UUID.randomUUID().toString()));
   }
 
-  /** Stores changed partitions with one call, and leaves their statistics to the caller. */
-  void storePartitions(TableName name, List<Partition> partitions) {
+  /** Sends a call of {@link LoadedPartitions} at most once. */
+  void storePartitions(TableName name, MetastoreCall<Boolean> call) {
     catalog
         .router()
-        .callAtMostOnce(
-            name,
-            "alter partitions of " + name,
-            ChangeStep.REPEATABLE,
-            MetastoreCall.of(
-                c ->
-                    c.alter_partitions_with_environment_context(
-                        name.database(), name.table(), partitions, keepStatisticsContext())));
+        .callAtMostOnce(name, "alter partitions of " + name, ChangeStep.REPEATABLE, call);
   }
 
   /** Like {@link #alterTable}, but throws OUTCOME_UNKNOWN if the metastore's reply is lost. */
@@ -702,6 +728,7 @@ public final class CatalogEditor {
         .definitionGuard()
         .unlessChangedSince(
             stored,
+            changed,
             options,
             (c, sent) ->
                 c.alter_table_with_environment_context(

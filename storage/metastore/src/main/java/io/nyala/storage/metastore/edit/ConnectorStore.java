@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNullElse;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.metastore.client.CrossingChanges;
+import io.nyala.storage.metastore.client.EntryRead;
 import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.model.ConnectorInfo;
@@ -70,14 +72,23 @@ public final class ConnectorStore {
             c -> c.create_dataconnector_req(new CreateDataConnectorRequest(toThrift(connector)))));
   }
 
-  public void alter(ConnectorInfo connector) {
+  /** Replaces a connector, unless it has changed since {@code seen}. */
+  public void alter(ConnectorInfo seen, ConnectorInfo connector) {
+    String name = connector.name();
+    CrossingChanges.Store<DataConnector> store =
+        (c, entry) -> c.alter_dataconnector_req(new AlterDataConnectorRequest(name, entry));
     callAndInvalidateCache(
         "alter " + connector,
         () -> isStored(connector),
-        MetastoreCall.of(
-            c ->
-                c.alter_dataconnector_req(
-                    new AlterDataConnectorRequest(connector.name(), toThrift(connector)))));
+        CrossingChanges.undoing(
+            "connector",
+            name,
+            new EntryRead<>(
+                c -> c.send_get_dataconnector_req(new GetDataConnectorRequest(name)),
+                c -> c.recv_get_dataconnector_req()),
+            MetastoreCall.of(c -> store.store(c, toThrift(connector))),
+            found -> !toInfo(found).equals(seen),
+            store));
   }
 
   /** Drops a connector. As in Hive, the remote databases that use the connector are not dropped. */

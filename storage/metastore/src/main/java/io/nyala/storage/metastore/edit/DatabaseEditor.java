@@ -6,9 +6,12 @@ import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.client.CatalogOverlay;
+import io.nyala.storage.metastore.client.CrossingChanges;
+import io.nyala.storage.metastore.client.EntryRead;
 import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.model.DatabaseInfo;
+import io.nyala.storage.metastore.model.MetastoreObjects;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -284,28 +287,40 @@ public final class DatabaseEditor {
     }
   }
 
-  /** Replaces the comment, owner, parameters and locations of a database. */
-  public void alter(DatabaseInfo info) {
-    catalog.externalCatalogs().requireInMetastore(info.name(), "ALTER DATABASE");
+  /**
+   * Replaces the comment, owner, parameters and locations of a database, unless it has changed
+   * since {@code seen}.
+   */
+  public void alter(DatabaseInfo seen, DatabaseInfo info) {
+    String name = info.name();
+    catalog.externalCatalogs().requireInMetastore(name, "ALTER DATABASE");
+    MetastoreCall<Boolean> change =
+        c -> {
+          Database database = c.get_database(name);
+          database.setDescription(info.comment());
+          database.setLocationUri(info.location());
+          if (!info.managedLocation().isEmpty()) {
+            database.setManagedLocationUri(info.managedLocation());
+          }
+          database.setOwnerName(info.owner());
+          database.setOwnerType(PrincipalType.valueOf(info.ownerType()));
+          database.setParameters(new HashMap<>(info.parameters()));
+          c.alter_database(name, database);
+          return true;
+        };
     try {
       catalog
           .router()
           .changeExactlyOnce(
-              "alter database " + info.name(),
+              "alter database " + name,
               ChangeStep.REPEATABLE,
-              c -> {
-                Database database = c.get_database(info.name());
-                database.setDescription(info.comment());
-                database.setLocationUri(info.location());
-                if (!info.managedLocation().isEmpty()) {
-                  database.setManagedLocationUri(info.managedLocation());
-                }
-                database.setOwnerName(info.owner());
-                database.setOwnerType(PrincipalType.valueOf(info.ownerType()));
-                database.setParameters(new HashMap<>(info.parameters()));
-                c.alter_database(info.name(), database);
-                return true;
-              });
+              CrossingChanges.undoing(
+                  "database",
+                  name,
+                  new EntryRead<>(c -> c.send_get_database(name), c -> c.recv_get_database()),
+                  change,
+                  found -> !List.of(seen, info).contains(MetastoreObjects.toDatabaseInfo(found)),
+                  (c, found) -> c.alter_database(name, found)));
     } finally {
       catalog.invalidateDatabase(info.name());
     }

@@ -276,7 +276,8 @@ public final class StatisticsWriter {
           return;
         }
         List<String> keys = table.getPartitionKeys().stream().map(FieldSchema::getName).toList();
-        for (Partition partition : catalog.partitionsByNames(name, List.copyOf(batch.keySet()))) {
+        LoadedPartitions loaded = new LoadedPartitions(catalog, name, List.copyOf(batch.keySet()));
+        for (Partition partition : loaded.all()) {
           PartitionStatistics entry =
               batch.get(PartitionNames.buildName(keys, partition.getValues()));
           if (entry == null) {
@@ -290,7 +291,7 @@ public final class StatisticsWriter {
           }
         }
         if (!altered.isEmpty()) {
-          editor.storePartitions(name, altered);
+          editor.storePartitions(name, loaded.storeCall(altered));
         }
       }
     } finally {

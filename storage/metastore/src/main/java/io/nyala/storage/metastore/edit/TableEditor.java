@@ -65,8 +65,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class TableEditor {
   private static final Logger LOG = LoggerFactory.getLogger(TableEditor.class);
-  private static final String TYPE_COMPARISON_KEY =
-      "metastore.disallow.incompatible.col.type.changes";
 
   private final MetastoreCatalog catalog;
   private final InstantSource clock;
@@ -473,27 +471,19 @@ public final class TableEditor {
         catalog
             .router()
             .definitionGuard()
-            .unlessChangedSince(before, environment, (c, sent) -> sendAlter(c, name, table, sent)));
+            .unlessChangedSince(
+                before, table, environment, (c, sent) -> sendAlter(c, name, table, sent)));
     catalog.watch().report(before, table);
   }
 
   private void sendAlter(
       ThriftHiveMetastore.Iface client, TableName name, Table table, EnvironmentContext environment)
       throws TException {
-    try {
+    if (skipsTypeComparison) {
+      DefinitionGuard.storeWithAnyTypes(client, name, table, environment);
+    } else {
       client.alter_table_with_environment_context(
           name.database(), name.table(), table, environment);
-    } catch (InvalidOperationException e) {
-      if (!skipsTypeComparison || !String.valueOf(e.getMessage()).contains("types incompatible")) {
-        throw e;
-      }
-      client.setMetaConf(TYPE_COMPARISON_KEY, "false"); // applies only to this connection
-      try {
-        client.alter_table_with_environment_context(
-            name.database(), name.table(), table, environment);
-      } finally {
-        client.setMetaConf(TYPE_COMPARISON_KEY, "true");
-      }
     }
   }
 
@@ -522,15 +512,16 @@ public final class TableEditor {
     for (int from = 0; from < names.size(); from += CatalogEditor.PARTITIONS_PER_CALL) {
       List<String> batch =
           names.subList(from, Math.min(names.size(), from + CatalogEditor.PARTITIONS_PER_CALL));
+      LoadedPartitions loaded = new LoadedPartitions(catalog, name, batch);
       List<Partition> marked =
-          catalog.partitionsByNames(name, batch).stream()
+          loaded.all().stream()
               .filter(stored -> stored.getParametersSize() > 0)
               .filter(
                   stored -> stored.getParameters().containsKey(AccurateStatistics.PARAMETER_NAME))
               .toList();
       if (!marked.isEmpty()) {
         marked.forEach(stored -> stored.setParameters(withoutAccuracyMark(stored.getParameters())));
-        storePartitions(name, marked);
+        storePartitions(name, loaded.storeCall(marked));
       }
     }
   }
@@ -598,31 +589,22 @@ public final class TableEditor {
   private void alterPartitions(
       TableName name, String user, List<String> partitions, Consumer<Partition> change) {
     for (int from = 0; from < partitions.size(); from += CatalogEditor.PARTITIONS_PER_CALL) {
-      List<Partition> batch =
-          catalog.partitionsByNames(
+      LoadedPartitions batch =
+          new LoadedPartitions(
+              catalog,
               name,
               partitions.subList(
                   from, Math.min(partitions.size(), from + CatalogEditor.PARTITIONS_PER_CALL)));
-      for (Partition partition : batch) {
+      for (Partition partition : batch.all()) {
         change.accept(partition);
         partition.setParameters(withModifyingUserAndTime(partition.getParameters(), user));
       }
-      storePartitions(name, batch);
+      storePartitions(name, batch.storeCall(batch.all()));
     }
   }
 
-  private void storePartitions(TableName name, List<Partition> metastorePartitions) {
-    runAlterCall(
-        name,
-        "partition. ",
-        ChangeStep.REPEATABLE,
-        MetastoreCall.of(
-            c ->
-                c.alter_partitions_with_environment_context(
-                    name.database(),
-                    name.table(),
-                    metastorePartitions,
-                    CatalogEditor.keepStatisticsContext())));
+  private void storePartitions(TableName name, MetastoreCall<Boolean> call) {
+    runAlterCall(name, "partition. ", ChangeStep.REPEATABLE, call);
   }
 
   /**
@@ -638,46 +620,52 @@ public final class TableEditor {
       List<@Nullable String> values,
       String location) {
     TableName name = table.name();
-    Partition stored = catalog.partitionsByNames(name, List.of(partition.name())).get(0);
-    List<String> before = List.copyOf(stored.getValues());
     List<String> after = new ArrayList<>();
     values.forEach(value -> after.add(value == null ? PartitionNames.DEFAULT_PARTITION : value));
-    stored.setValues(after);
-    // With the accuracy mark, the metastore would accept this change only from a
-    // transaction with a write id.
-    if (table.has(METASTORE_TRANSACTIONS)) {
-      stored.setParameters(withoutAccuracyMark(stored.getParameters()));
-    }
-    sendPartitionRename(name, partition.name(), before, stored);
+    List<String> keys = table.partitionColumns().stream().map(Column::name).toList();
+    String renamed = PartitionNames.buildName(keys, values);
+    List<String> before = sendPartitionRename(table, partition.name(), renamed, after);
     if (location.equals(partition.location())) {
       return;
     }
-    List<String> keys = table.partitionColumns().stream().map(Column::name).toList();
-    String renamed = PartitionNames.buildName(keys, values);
     try {
       // The metastore has set the location already if it moves the partitions of this table.
-      List<Partition> current = catalog.partitionsByNames(name, List.of(renamed));
-      if (current.stream().anyMatch(each -> !location.equals(each.getSd().getLocation()))) {
-        current.forEach(each -> each.getSd().setLocation(location));
-        storePartitions(name, current);
+      LoadedPartitions current = new LoadedPartitions(catalog, name, List.of(renamed));
+      if (current.all().stream().anyMatch(each -> !location.equals(each.getSd().getLocation()))) {
+        current.all().forEach(each -> each.getSd().setLocation(location));
+        storePartitions(name, current.storeCall(current.all()));
       }
     } catch (NyalaException e) {
       if (e.code() != ErrorCode.OUTCOME_UNKNOWN) {
-        stored.setValues(before);
-        DdlRollback.undo(name, e, () -> sendPartitionRename(name, renamed, after, stored));
+        DdlRollback.undo(
+            name, e, () -> sendPartitionRename(table, renamed, partition.name(), before));
       }
       throw e;
     }
   }
 
-  private void sendPartitionRename(
-      TableName table, String oldName, List<String> oldValues, Partition renamed) {
+  /** Gives a partition new values, and returns the old ones. */
+  private List<String> sendPartitionRename(
+      TableSnapshot table, String oldName, String newName, List<String> values) {
+    TableName name = table.name();
+    LoadedPartitions loaded = new LoadedPartitions(catalog, name, List.of(oldName));
+    Partition stored = loaded.all().get(0);
+    List<String> oldValues = List.copyOf(stored.getValues());
+    stored.setValues(values);
+    // With the accuracy mark, the metastore would accept this change only from a
+    // transaction with a write id.
+    if (table.has(METASTORE_TRANSACTIONS)) {
+      stored.setParameters(withoutAccuracyMark(stored.getParameters()));
+    }
     runAlterCall(
-        table,
+        name,
         "partition. ",
-        ChangeStep.of(ChangeStep.Kind.PARTITIONS_DROPPED, table, oldName),
-        MetastoreCall.of(
-            c -> c.rename_partition(table.database(), table.table(), oldValues, renamed)));
+        ChangeStep.of(ChangeStep.Kind.PARTITIONS_DROPPED, name, oldName),
+        loaded.guardRename(
+            newName,
+            MetastoreCall.of(
+                c -> c.rename_partition(name.database(), name.table(), oldValues, stored))));
+    return oldValues;
   }
 
   /**

@@ -8,6 +8,7 @@ import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import java.util.Optional;
+import org.apache.hadoop.fs.Path;
 
 /** Renames a table whose directory the metastore must not move. */
 public record TwoStepRename(MetastoreCatalog catalog, TableEditor editor) {
@@ -54,7 +55,10 @@ public record TwoStepRename(MetastoreCatalog catalog, TableEditor editor) {
           });
     } catch (NyalaException e) {
       try {
-        undoFirstStep(from, source.location());
+        // The refusal may stem from another engine's SET LOCATION, which must stay.
+        if (isExternal || location.filter(moved -> isAt(from, moved)).isPresent()) {
+          undoFirstStep(from, source.location());
+        }
       } catch (NyalaException undoFailure) {
         e.addSuppressed(undoFailure);
       }
@@ -62,6 +66,14 @@ public record TwoStepRename(MetastoreCatalog catalog, TableEditor editor) {
     } finally {
       catalog.invalidate(to);
     }
+  }
+
+  private boolean isAt(TableName name, String location) {
+    return catalog
+        .table(name)
+        .filter(table -> !table.location().isEmpty())
+        .filter(table -> new Path(table.location()).equals(new Path(location)))
+        .isPresent();
   }
 
   /** Gives a renamed table its former name and location. */

@@ -45,10 +45,13 @@ final class DefinitionGuardTest {
 
   private void alter(String refusalOfCondition) throws TException {
     Table stored = new Table();
+    stored.setDbName("d");
+    stored.setTableName("t");
     stored.setParameters(Map.of("transient_lastDdlTime", "1"));
     boolean unused =
         guard
             .unlessChangedSince(
+                stored,
                 stored,
                 new EnvironmentContext(new HashMap<>()),
                 (client, options) -> {

@@ -1,0 +1,316 @@
+package io.nyala.storage.metastore.client;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.metastore.statistics.AccurateStatistics;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.hadoop.hive.metastore.api.EnvironmentContext;
+import org.apache.hadoop.hive.metastore.api.GetPartitionsByNamesRequest;
+import org.apache.hadoop.hive.metastore.api.MetaException;
+import org.apache.hadoop.hive.metastore.api.Partition;
+import org.apache.hadoop.hive.metastore.api.Table;
+import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
+import org.apache.thrift.TException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Puts back what a call has replaced unknowingly. Most changes store a whole entry, and the
+ * metastore does not check that the caller has seen the newest one. Each such call therefore
+ * travels with a read of the entry ({@link ReadingAheadClient}). If the read shows somebody else's
+ * change, that entry is stored again, and the call fails as if the metastore had refused it.
+ *
+ * <p>Concurrent writers change each other's statistics and stamps all the time, so parameters are
+ * compared only for a call that is late.
+ */
+public final class CrossingChanges {
+  private static final Logger LOG = LoggerFactory.getLogger(CrossingChanges.class);
+
+  /** Shorter than the silence after which other coordinators release a coordinator's locks. */
+  private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private CrossingChanges() {}
+
+  /** Stores an entry. */
+  @FunctionalInterface
+  public interface Store<T> {
+    void store(ThriftHiveMetastore.Iface client, T entry) throws TException;
+  }
+
+  /** Returns the refusal of a change of a table, partition, database or connector. */
+  static MetaException conflict(String kind) {
+    return new MetaException(
+        "The "
+            + kind
+            + " has been modified by another statement in the meantime. Check its"
+            + " definition, and run this statement again");
+  }
+
+  /**
+   * Returns a call that runs {@code change}, and undoes it if it has replaced a crossing entry.
+   *
+   * @param kind the kind of entry, for messages
+   */
+  public static <T> MetastoreCall<Boolean> undoing(
+      String kind,
+      String name,
+      EntryRead<T> read,
+      MetastoreCall<?> change,
+      Predicate<T> isCrossing,
+      Store<T> putBack) {
+    return client -> {
+      if (repair(client, name, read, change, isCrossing, putBack)) {
+        throw conflict(kind);
+      }
+      return true;
+    };
+  }
+
+  /** Runs a change, and returns whether it has crossed another one and was repaired. */
+  private static <T> boolean repair(
+      ThriftHiveMetastore.Iface client,
+      String name,
+      EntryRead<T> read,
+      MetastoreCall<?> change,
+      Predicate<T> isCrossing,
+      Store<T> putBack)
+      throws TException {
+    if (!(client instanceof ReadingAheadClient connected)) {
+      Object unused = change.run(client); // the entries are in this process's memory
+      return false;
+    }
+    Optional<T> replaced = connected.changeAfter(read, change).filter(isCrossing);
+    if (replaced.isEmpty()) {
+      return false;
+    }
+    try {
+      putBack.store(client, replaced.get());
+    } catch (TException e) {
+      // Without a cause, because nobody may take this for a refusal or a lost reply.
+      NyalaException failure =
+          new NyalaException(
+              ErrorCode.OUTCOME_UNKNOWN,
+              "The statement has replaced a newer definition of "
+                  + name
+                  + ", and could not put it back. Check the definition, and repeat the other"
+                  + " change");
+      LOG.error("{}", failure.getMessage(), e);
+      throw failure;
+    }
+    LOG.warn("A change of {} has crossed another one, whose definition was put back", name);
+    return true;
+  }
+
+  /**
+   * Guards a call that replaces the table {@code loaded} with {@code changed}. A rename may have
+   * moved files, so it stays, and the other change is applied to the renamed table.
+   */
+  static MetastoreCall<Boolean> ofTable(
+      Table loaded, Table changed, EnvironmentContext options, MetastoreCall<?> change) {
+    TableName name = nameOf(loaded);
+    TableName newName = nameOf(changed);
+    long loadedNanos = System.nanoTime();
+    EntryRead<Table> read =
+        new EntryRead<>(
+            c -> c.send_get_table_req(CatalogSource.tableRequest(name)),
+            c -> c.recv_get_table_req().getTable());
+    Predicate<Table> isCrossing =
+        found -> {
+          boolean isLate = isLate(loadedNanos);
+          // A call that is sent again after a lost reply finds its own entry.
+          return Stream.of(loaded, changed)
+              .noneMatch(known -> definition(known, isLate).equals(definition(found, isLate)));
+        };
+    Store<Table> putBack =
+        (client, found) -> {
+          if (!newName.equals(name)) {
+            followRename(client, loaded, changed, found);
+          }
+          found.setParameters(withoutAccuracyMark(found.getParameters()));
+          DefinitionGuard.storeWithAnyTypes(client, newName, found, options);
+        };
+    if (newName.equals(name)) {
+      return undoing("table", name.toString(), read, change, isCrossing, putBack);
+    }
+    return client -> repair(client, newName.toString(), read, change, isCrossing, putBack);
+  }
+
+  /** Applies to {@code found} what a rename has changed. */
+  private static void followRename(
+      ThriftHiveMetastore.Iface client, Table loaded, Table changed, Table found)
+      throws TException {
+    Table renamed = client.get_table_req(CatalogSource.tableRequest(nameOf(changed))).getTable();
+    found.setDbName(renamed.getDbName());
+    found.setTableName(renamed.getTableName());
+    if (Objects.equals(found.getSd().getLocation(), loaded.getSd().getLocation())) {
+      found.getSd().setLocation(renamed.getSd().getLocation());
+    }
+    found.setParameters(
+        withChanges(found.getParameters(), loaded.getParameters(), changed.getParameters()));
+    found
+        .getSd()
+        .getSerdeInfo()
+        .setParameters(
+            withChanges(serdeParameters(found), serdeParameters(loaded), serdeParameters(changed)));
+  }
+
+  private static @Nullable Map<String, String> serdeParameters(Table table) {
+    return table.getSd().getSerdeInfo().getParameters();
+  }
+
+  /** Applies the difference between two maps to the values that nobody else has changed. */
+  private static Map<String, String> withChanges(
+      @Nullable Map<String, String> found,
+      @Nullable Map<String, String> loaded,
+      @Nullable Map<String, String> changed) {
+    Map<String, String> all = new HashMap<>(orEmpty(found));
+    Map<String, String> before = orEmpty(loaded);
+    Map<String, String> after = orEmpty(changed);
+    Stream.concat(before.keySet().stream(), after.keySet().stream())
+        .filter(key -> Objects.equals(orEmpty(found).get(key), before.get(key)))
+        .forEach(key -> all.compute(key, (same, value) -> after.get(key)));
+    return all;
+  }
+
+  /**
+   * Guards a call that stores partitions.
+   *
+   * @param request the request that has just returned {@code loaded}
+   * @param changed the partitions that the call stores, some or all of the loaded ones
+   */
+  public static MetastoreCall<Boolean> ofPartitions(
+      GetPartitionsByNamesRequest request,
+      List<Partition> loaded,
+      List<Partition> changed,
+      MetastoreCall<?> change) {
+    long loadedNanos = System.nanoTime();
+    Map<List<String>, Partition> before = byValues(loaded);
+    Map<List<String>, Partition> after = byValues(changed);
+    Predicate<Partition> isStored = found -> after.containsKey(found.getValues());
+    Predicate<Partition> isCrossing =
+        found ->
+            isStored.test(found)
+                && differs(found, before.get(found.getValues()), loadedNanos)
+                && differs(found, after.get(found.getValues()), loadedNanos);
+    return client ->
+        undoing(
+                "partition",
+                "partitions of " + request.getDb_name() + "." + request.getTbl_name(),
+                partitionRead(client, request),
+                change,
+                found -> found.stream().anyMatch(isCrossing),
+                (c, found) -> putBack(c, request, found.stream().filter(isStored).toList()))
+            .run(client);
+  }
+
+  /** Guards a call that renames a partition. As for a table, the rename stays. */
+  public static MetastoreCall<Boolean> ofRenamedPartition(
+      GetPartitionsByNamesRequest request,
+      Partition loaded,
+      String newName,
+      MetastoreCall<?> change) {
+    long loadedNanos = System.nanoTime();
+    GetPartitionsByNamesRequest renamedRequest = request.deepCopy();
+    renamedRequest.setNames(List.of(newName));
+    return client ->
+        repair(
+            client,
+            request.getDb_name() + "." + request.getTbl_name() + "/" + newName,
+            partitionRead(client, request),
+            change,
+            found -> found.stream().anyMatch(each -> differs(each, loaded, loadedNanos)),
+            (c, found) -> {
+              Partition replaced = found.get(0);
+              for (Partition renamed :
+                  c.get_partitions_by_names_req(renamedRequest).getPartitions()) {
+                replaced.setValues(renamed.getValues());
+                if (Objects.equals(replaced.getSd().getLocation(), loaded.getSd().getLocation())) {
+                  replaced.getSd().setLocation(renamed.getSd().getLocation());
+                }
+              }
+              putBack(c, request, found);
+            });
+  }
+
+  private static EntryRead<List<Partition>> partitionRead(
+      ThriftHiveMetastore.Iface client, GetPartitionsByNamesRequest request) throws TException {
+    String database = request.getDb_name();
+    String table = request.getTbl_name();
+    return client instanceof Hive3CompatibleClient connected && connected.isHive3(database, table)
+        ? new EntryRead<>(
+            c -> c.send_get_partitions_by_names(database, table, request.getNames()),
+            ThriftHiveMetastore.Client::recv_get_partitions_by_names)
+        : new EntryRead<>(
+            c -> c.send_get_partitions_by_names_req(request),
+            c -> c.recv_get_partitions_by_names_req().getPartitions());
+  }
+
+  private static void putBack(
+      ThriftHiveMetastore.Iface client, GetPartitionsByNamesRequest request, List<Partition> found)
+      throws TException {
+    found.forEach(each -> each.setParameters(withoutAccuracyMark(each.getParameters())));
+    client.alter_partitions_with_environment_context(
+        request.getDb_name(),
+        request.getTbl_name(),
+        found,
+        new EnvironmentContext(Map.of("DO_NOT_UPDATE_STATS", "true")));
+  }
+
+  private static boolean differs(Partition found, @Nullable Partition known, long loadedNanos) {
+    return known == null
+        || !Objects.equals(found.getSd(), known.getSd())
+        || (isLate(loadedNanos)
+            && !orEmpty(found.getParameters()).equals(orEmpty(known.getParameters())));
+  }
+
+  private static List<@Nullable Object> definition(Table table, boolean hasAllParameters) {
+    Map<String, String> parameters = orEmpty(table.getParameters());
+    return Arrays.asList(
+        table.getSd(),
+        table.getPartitionKeys(),
+        table.getTableType(),
+        table.getOwner(),
+        table.getViewExpandedText(),
+        hasAllParameters ? parameters : parameters.get(IcebergConditions.LAST_DDL_TIME));
+  }
+
+  /**
+   * The statistics may lack the rows of the undone call. Also, only a transaction may store the
+   * mark for a transactional table.
+   */
+  private static Map<String, String> withoutAccuracyMark(@Nullable Map<String, String> parameters) {
+    Map<String, String> kept = new HashMap<>(orEmpty(parameters));
+    kept.remove(AccurateStatistics.PARAMETER_NAME);
+    return kept;
+  }
+
+  private static boolean isLate(long loadedNanos) {
+    return System.nanoTime() - loadedNanos > LATE_NANOS;
+  }
+
+  private static Map<String, String> orEmpty(@Nullable Map<String, String> parameters) {
+    return requireNonNullElse(parameters, Map.of());
+  }
+
+  private static Map<List<String>, Partition> byValues(List<Partition> partitions) {
+    return partitions.stream()
+        .collect(Collectors.toMap(Partition::getValues, each -> each, (first, second) -> first));
+  }
+
+  private static TableName nameOf(Table table) {
+    return new TableName(table.getDbName(), table.getTableName());
+  }
+}
