@@ -1,6 +1,7 @@
 package io.nyala.inprocess.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nyala.inprocess.failover.MetastoreRelay.Fault;
 import io.nyala.inprocess.secrecy.LocalServer;
@@ -8,6 +9,7 @@ import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.storage.metastore.edit.TableEditor;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -135,10 +137,72 @@ final class LateDefinitionTest {
         cross(
             ALTER,
             "alter table " + name + " add columns (m string)",
-            () -> changeTable(name, t -> t.getSd().addToCols(new FieldSchema("d", "int", "new"))));
+            () -> changeTable(name, LateDefinitionTest::addColumn));
 
     assertThat(message).contains("run this statement again");
     assertThat(load(name).getSd().getCols()).map(FieldSchema::getName).containsExactly("n", "d");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void failedChangeOfColumnKeepsConstraintAndNewerColumn(boolean isUnchecked) throws Exception {
+    assumeTrue(IS_REAL, "only a real metastore stores constraints");
+    String name = newName();
+    run("create transactional table " + name + " (n int not null) stored as orc");
+    setComment(name, "older", 1);
+    server.metastore().ignoreConditions(isUnchecked);
+
+    String message =
+        cross(
+            ALTER,
+            "alter table " + name + " change n n bigint",
+            () ->
+                changeTable(
+                    name,
+                    table -> {
+                      addColumn(table);
+                      table.putToParameters("transient_lastDdlTime", "2");
+                    }));
+
+    assertThat(message).contains("run this statement again");
+    assertThat(load(name).getSd().getCols())
+        .map(FieldSchema::getType)
+        .containsExactly("int", "int");
+    assertThat(admin.ask("insert into " + name + " values (null, 1)").error()).contains("NULL");
+  }
+
+  @Test
+  void keepsColumnThatTheCacheLacks() throws Exception {
+    String name = newName();
+    run("create table " + name + " (n int)");
+    run("select * from " + name);
+    changeTable(name, LateDefinitionTest::addColumn);
+
+    run("alter table " + name + " add columns (m int)");
+
+    assertThat(load(name).getSd().getCols())
+        .map(FieldSchema::getName)
+        .containsExactly("n", "d", "m");
+  }
+
+  @Test
+  void renameKeepsRowsAtNewerLocation(@TempDir Path elsewhere) throws Exception {
+    String name = newName();
+    run("create table " + name + " (n int) stored as textfile");
+    run("insert into " + name + " values (1)");
+    server.metastore().ignoreConditions(true);
+    Path rows = Files.createDirectory(elsewhere.resolve("rows"));
+    Files.writeString(rows.resolve("000000_0"), "7\n");
+
+    String message =
+        cross(
+            ALTER,
+            "alter table %1$s rename to %1$s_renamed".formatted(name),
+            () -> changeTable(name, table -> table.getSd().setLocation("file:" + rows)));
+
+    assertThat(admin.ask("select n from " + name + (message.isEmpty() ? "_renamed" : "")).text())
+        .as(message)
+        .isEqualTo("[[7]]");
   }
 
   @Test
@@ -220,6 +284,7 @@ final class LateDefinitionTest {
       throws Exception {
     String name = newName();
     run("create external table " + name + " (n int) partitioned by (p int)");
+    run("alter table " + name + " set tblproperties ('external.table.purge'='true')");
     run("alter table " + name + " add partition (p=1)");
     Partition partition = loadPartition(name, "1");
     String location = partition.getSd().getLocation() + "_elsewhere";
@@ -319,6 +384,10 @@ final class LateDefinitionTest {
       relay.wake(true);
     }
     return error.get(1, TimeUnit.MINUTES);
+  }
+
+  private static void addColumn(Table table) {
+    table.getSd().addToCols(new FieldSchema("d", "int", "new"));
   }
 
   private static String newName() {

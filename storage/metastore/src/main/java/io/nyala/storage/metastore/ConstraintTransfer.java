@@ -8,6 +8,7 @@ import io.nyala.spi.session.ChangeGate;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.spi.type.TypeNameParser;
 import io.nyala.storage.metastore.client.CatalogOverlay;
+import io.nyala.storage.metastore.client.DefinitionGuard;
 import io.nyala.storage.metastore.model.Constraint;
 import io.nyala.storage.metastore.model.Constraint.Kind;
 import io.nyala.storage.partition.PartitionValues;
@@ -360,7 +361,13 @@ public final class ConstraintTransfer {
             keeper.replace(note, after);
             keeper.end(note);
           } catch (NyalaException e) {
-            if (isChanged || !isAsBefore()) {
+            // After a conflict, the stored columns are somebody else's, and must stay.
+            boolean isConflict =
+                !isChanged
+                    && (e.code() == ErrorCode.STALE_SNAPSHOT || DefinitionGuard.isConflict(e));
+            if (isConflict) {
+              keeper.settleOrDefer(note);
+            } else if (isChanged || !isAsBefore()) {
               undo(
                   e,
                   () -> {

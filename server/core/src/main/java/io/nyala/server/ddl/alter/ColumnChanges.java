@@ -100,6 +100,7 @@ public final class ColumnChanges {
   private CompiledStatement compileDropColumn(
       StatementContext context, TableSnapshot table, ReplaceColumns replace) {
     AvroSchemaColumns.requireNoSchemaProperty(table);
+    requireSameColumns(table);
     List<Column> columns = TableClauses.toColumns(replace.columns());
     for (Column old : table.columns()) {
       if (TableClauses.findColumn(columns, old.name()).isEmpty()) {
@@ -151,7 +152,19 @@ public final class ColumnChanges {
                       ? catalog.partitionNames(name)
                       : List.of());
           transfer.apply(
-              () -> writer.setColumns(name, user, change.columns(), change.cascade(), records),
+              () ->
+                  writer.setColumns(
+                      name,
+                      user,
+                      change.columns(),
+                      change.cascade(),
+                      records,
+                      stored -> {
+                        // The stored columns of an Avro table may differ from those of its schema.
+                        if (!stored.equals(table.columns())) {
+                          requireSameColumns(table);
+                        }
+                      }),
               () -> {
                 revertPartitions.run();
                 editor
@@ -159,6 +172,18 @@ public final class ColumnChanges {
                     .setColumns(name, user, table.columns(), false, records);
               });
         });
+  }
+
+  /**
+   * The new list of columns is derived from the snapshot, and would lack a column that somebody has
+   * added since. During compilation, the error makes the statement compile again.
+   */
+  private void requireSameColumns(TableSnapshot table) {
+    if (!TableChangeCompiler.reloadTable(catalog, table.name()).columns().equals(table.columns())) {
+      throw new NyalaException(
+          ErrorCode.STALE_SNAPSHOT,
+          "The columns of table " + table.name() + " have changed; run this statement again");
+    }
   }
 
   /** Returns the action that gives partitions their present columns back. */
@@ -367,6 +392,7 @@ public final class ColumnChanges {
       List<Column> columns,
       boolean cascade,
       Optional<ChangeColumn> single) {
+    requireSameColumns(table);
     Optional<Constraint> constraint =
         single
             .flatMap(ChangeColumn::constraint)

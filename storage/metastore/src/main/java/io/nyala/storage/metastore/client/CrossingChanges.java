@@ -6,13 +6,14 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,9 +21,11 @@ import org.apache.hadoop.hive.metastore.api.EnvironmentContext;
 import org.apache.hadoop.hive.metastore.api.GetPartitionsByNamesRequest;
 import org.apache.hadoop.hive.metastore.api.MetaException;
 import org.apache.hadoop.hive.metastore.api.Partition;
+import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
 import org.apache.thrift.TException;
+import org.apache.thrift.transport.TTransportException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,37 +95,57 @@ public final class CrossingChanges {
       Object unused = change.run(client); // the entries are in this process's memory
       return false;
     }
-    Optional<T> replaced = connected.changeAfter(read, change).filter(isCrossing);
+    List<T> replaced = new ArrayList<>();
+    EntryRead.Reply<Boolean> compare =
+        reader -> {
+          replaced.clear();
+          T found = read.reply().receive(reader);
+          return isCrossing.test(found) && replaced.add(found);
+        };
+    try {
+      connected.changeAfter(new EntryRead<>(read.request(), compare), change);
+    } catch (TTransportException e) {
+      if (replaced.isEmpty()) {
+        throw e;
+      }
+      throw notRepaired(name, e);
+    }
     if (replaced.isEmpty()) {
       return false;
     }
     try {
-      putBack.store(client, replaced.get());
+      putBack.store(client, replaced.get(0));
     } catch (TException e) {
-      // Without a cause, because nobody may take this for a refusal or a lost reply.
-      NyalaException failure =
-          new NyalaException(
-              ErrorCode.OUTCOME_UNKNOWN,
-              "The statement has replaced a newer definition of "
-                  + name
-                  + ", and could not put it back. Check the definition, and repeat the other"
-                  + " change");
-      LOG.error("{}", failure.getMessage(), e);
-      throw failure;
+      throw notRepaired(name, e);
     }
     LOG.warn("A change of {} has crossed another one, whose definition was put back", name);
     return true;
   }
 
+  /** Has no cause, because nobody may take it for a refusal or a lost reply. */
+  private static NyalaException notRepaired(String name, TException reason) {
+    String message =
+        "The statement may have replaced a newer definition of "
+            + name
+            + ", and could not put it back. Check the definition, and repeat the other change";
+    LOG.error("{}", message, reason);
+    return new NyalaException(ErrorCode.OUTCOME_UNKNOWN, message);
+  }
+
   /**
    * Guards a call that replaces the table {@code loaded} with {@code changed}. A rename may have
    * moved files, so it stays, and the other change is applied to the renamed table.
+   *
+   * @param loadedNanos {@link System#nanoTime} before the load
    */
   static MetastoreCall<Boolean> ofTable(
-      Table loaded, Table changed, EnvironmentContext options, MetastoreCall<?> change) {
+      Table loaded,
+      long loadedNanos,
+      Table changed,
+      EnvironmentContext options,
+      MetastoreCall<?> change) {
     TableName name = nameOf(loaded);
     TableName newName = nameOf(changed);
-    long loadedNanos = System.nanoTime();
     EntryRead<Table> read =
         new EntryRead<>(
             c -> c.send_get_table_req(CatalogSource.tableRequest(name)),
@@ -142,10 +165,19 @@ public final class CrossingChanges {
           found.setParameters(withoutAccuracyMark(found.getParameters()));
           DefinitionGuard.storeWithAnyTypes(client, newName, found, options);
         };
-    if (newName.equals(name)) {
-      return undoing("table", name.toString(), read, change, isCrossing, putBack);
-    }
-    return client -> repair(client, newName.toString(), read, change, isCrossing, putBack);
+    boolean cascades = options.isSetProperties() && options.getProperties().containsKey("CASCADE");
+    return client -> {
+      if (repair(client, newName.toString(), read, change, isCrossing, putBack)
+          && newName.equals(name)) {
+        MetaException refusal = conflict("table");
+        if (cascades) {
+          refusal.setMessage(
+              refusal.getMessage() + ". All partitions have received the table's columns");
+        }
+        throw refusal;
+      }
+      return true;
+    };
   }
 
   /** Applies to {@code found} what a rename has changed. */
@@ -155,9 +187,7 @@ public final class CrossingChanges {
     Table renamed = client.get_table_req(CatalogSource.tableRequest(nameOf(changed))).getTable();
     found.setDbName(renamed.getDbName());
     found.setTableName(renamed.getTableName());
-    if (Objects.equals(found.getSd().getLocation(), loaded.getSd().getLocation())) {
-      found.getSd().setLocation(renamed.getSd().getLocation());
-    }
+    followFiles(found.getSd(), loaded.getSd(), changed.getSd(), renamed.getSd());
     found.setParameters(
         withChanges(found.getParameters(), loaded.getParameters(), changed.getParameters()));
     found
@@ -165,6 +195,24 @@ public final class CrossingChanges {
         .getSerdeInfo()
         .setParameters(
             withChanges(serdeParameters(found), serdeParameters(loaded), serdeParameters(changed)));
+  }
+
+  /**
+   * Gives {@code found} the location after a rename, unless somebody has set another one. If the
+   * metastore has chosen the location, it has moved the files that it found there.
+   */
+  private static void followFiles(
+      StorageDescriptor found,
+      StorageDescriptor loaded,
+      StorageDescriptor sent,
+      StorageDescriptor renamed) {
+    if (isSameLocation(found, loaded) || !isSameLocation(renamed, sent)) {
+      found.setLocation(renamed.getLocation());
+    }
+  }
+
+  private static boolean isSameLocation(StorageDescriptor one, StorageDescriptor other) {
+    return Objects.equals(one.getLocation(), other.getLocation());
   }
 
   private static @Nullable Map<String, String> serdeParameters(Table table) {
@@ -194,9 +242,9 @@ public final class CrossingChanges {
   public static MetastoreCall<Boolean> ofPartitions(
       GetPartitionsByNamesRequest request,
       List<Partition> loaded,
+      long loadedNanos,
       List<Partition> changed,
       MetastoreCall<?> change) {
-    long loadedNanos = System.nanoTime();
     Map<List<String>, Partition> before = byValues(loaded);
     Map<List<String>, Partition> after = byValues(changed);
     Predicate<Partition> isStored = found -> after.containsKey(found.getValues());
@@ -216,33 +264,39 @@ public final class CrossingChanges {
             .run(client);
   }
 
-  /** Guards a call that renames a partition. As for a table, the rename stays. */
+  /**
+   * Guards a call that renames a partition. As for a table, the rename stays. The call returns
+   * whether somebody has set another location, which the caller must keep.
+   */
   public static MetastoreCall<Boolean> ofRenamedPartition(
       GetPartitionsByNamesRequest request,
       Partition loaded,
+      long loadedNanos,
       String newName,
       MetastoreCall<?> change) {
-    long loadedNanos = System.nanoTime();
     GetPartitionsByNamesRequest renamedRequest = request.deepCopy();
     renamedRequest.setNames(List.of(newName));
+    AtomicBoolean isRelocated = new AtomicBoolean();
+    Store<List<Partition>> putBack =
+        (client, found) -> {
+          Partition replaced = found.get(0);
+          isRelocated.set(!isSameLocation(replaced.getSd(), loaded.getSd()));
+          for (Partition renamed :
+              client.get_partitions_by_names_req(renamedRequest).getPartitions()) {
+            replaced.setValues(renamed.getValues());
+            followFiles(replaced.getSd(), loaded.getSd(), loaded.getSd(), renamed.getSd());
+          }
+          putBack(client, request, found);
+        };
     return client ->
         repair(
-            client,
-            request.getDb_name() + "." + request.getTbl_name() + "/" + newName,
-            partitionRead(client, request),
-            change,
-            found -> found.stream().anyMatch(each -> differs(each, loaded, loadedNanos)),
-            (c, found) -> {
-              Partition replaced = found.get(0);
-              for (Partition renamed :
-                  c.get_partitions_by_names_req(renamedRequest).getPartitions()) {
-                replaced.setValues(renamed.getValues());
-                if (Objects.equals(replaced.getSd().getLocation(), loaded.getSd().getLocation())) {
-                  replaced.getSd().setLocation(renamed.getSd().getLocation());
-                }
-              }
-              putBack(c, request, found);
-            });
+                client,
+                request.getDb_name() + "." + request.getTbl_name() + "/" + newName,
+                partitionRead(client, request),
+                change,
+                found -> found.stream().anyMatch(each -> differs(each, loaded, loadedNanos)),
+                putBack)
+            && isRelocated.get();
   }
 
   private static EntryRead<List<Partition>> partitionRead(
@@ -283,6 +337,7 @@ public final class CrossingChanges {
         table.getPartitionKeys(),
         table.getTableType(),
         table.getOwner(),
+        table.isRewriteEnabled(),
         table.getViewExpandedText(),
         hasAllParameters ? parameters : parameters.get(IcebergConditions.LAST_DDL_TIME));
   }

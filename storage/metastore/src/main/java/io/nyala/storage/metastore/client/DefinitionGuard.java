@@ -36,9 +36,13 @@ public final class DefinitionGuard {
     void send(ThriftHiveMetastore.Iface client, EnvironmentContext options) throws TException;
   }
 
-  /** Returns a call that stores {@code changed}, unless the entry differs from {@code stored}. */
+  /**
+   * Returns a call that stores {@code changed}, unless the entry differs from {@code stored}.
+   *
+   * @param loadedNanos {@link System#nanoTime} before {@code stored} was loaded
+   */
   public MetastoreCall<Boolean> unlessChangedSince(
-      Table stored, Table changed, EnvironmentContext options, Alter alter) {
+      Table stored, long loadedNanos, Table changed, EnvironmentContext options, Alter alter) {
     Map<String, String> parameters = stored.isSetParameters() ? stored.getParameters() : Map.of();
     if (parameters.containsKey(IcebergConditions.METADATA_FILE)
         || IcebergConditions.hasCondition(options)) {
@@ -52,6 +56,7 @@ public final class DefinitionGuard {
     }
     return CrossingChanges.ofTable(
         stored,
+        loadedNanos,
         changed,
         options,
         MetastoreCall.of(
@@ -96,7 +101,8 @@ public final class DefinitionGuard {
     }
   }
 
-  private static boolean isConflict(@Nullable Throwable failure) {
+  /** Returns whether a change of a table has failed because another one came first. */
+  public static boolean isConflict(@Nullable Throwable failure) {
     return failure instanceof MetaException refusal
         ? IcebergConditions.isConflict(refusal)
         : failure != null && isConflict(failure.getCause());

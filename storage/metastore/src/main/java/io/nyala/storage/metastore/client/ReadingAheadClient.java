@@ -2,7 +2,6 @@ package io.nyala.storage.metastore.client;
 
 import io.nyala.storage.cost.StorageCounters;
 import java.io.ByteArrayOutputStream;
-import java.util.Optional;
 import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
 import org.apache.thrift.TBase;
 import org.apache.thrift.TException;
@@ -33,19 +32,17 @@ class ReadingAheadClient extends ThriftHiveMetastore.Client {
    */
   private static final int MAX_UNFRAMED_BYTES = 48 * 1024;
 
-  private @Nullable PendingRead<?> pending;
+  private @Nullable EntryRead<?> pending;
 
   ReadingAheadClient(TProtocol protocol) {
     super(protocol);
   }
 
-  /** Returns what {@code read} saw just before the change; empty if the read was refused. */
-  <T> Optional<T> changeAfter(EntryRead<T> read, MetastoreCall<?> change) throws TException {
-    PendingRead<T> current = new PendingRead<>(read);
-    pending = current;
+  /** Runs {@code read} ahead of each call of {@code change} that stores something. */
+  void changeAfter(EntryRead<?> read, MetastoreCall<?> change) throws TException {
+    pending = read;
     try {
       Object unused = change.run(this);
-      return Optional.ofNullable(current.found);
     } finally {
       pending = null;
     }
@@ -53,7 +50,8 @@ class ReadingAheadClient extends ThriftHiveMetastore.Client {
 
   @Override
   protected void sendBase(String method, TBase<?, ?> arguments) throws TException {
-    if (pending == null || !(method.startsWith("alter_") || method.startsWith("rename_"))) {
+    EntryRead<?> read = pending;
+    if (read == null || !(method.startsWith("alter_") || method.startsWith("rename_"))) {
       super.sendBase(method, arguments);
       return;
     }
@@ -61,7 +59,7 @@ class ReadingAheadClient extends ThriftHiveMetastore.Client {
     ByteArrayOutputStream buffer = new ByteArrayOutputStream();
     TProtocol encoder = new TBinaryProtocol(new TIOStreamTransport(buffer));
     ThriftHiveMetastore.Client reader = new ThriftHiveMetastore.Client(iprot_, encoder);
-    pending.read.request().send(reader);
+    read.request().send(reader);
     int readSize = buffer.size();
     encoder.writeMessageBegin(new TMessage(method, TMessageType.CALL, ++seqid_));
     arguments.write(encoder);
@@ -73,31 +71,22 @@ class ReadingAheadClient extends ThriftHiveMetastore.Client {
         transport instanceof TSaslClientTransport || both.length <= MAX_UNFRAMED_BYTES;
     transport.write(both, 0, isOnePiece ? both.length : readSize);
     transport.flush();
-    pending.receive(reader);
+    receive(read, reader);
     if (!isOnePiece) {
       transport.write(both, readSize, both.length - readSize);
       transport.flush();
     }
   }
 
-  private static final class PendingRead<T> {
-    private final EntryRead<T> read;
-    private @Nullable T found;
-
-    PendingRead(EntryRead<T> read) {
-      this.read = read;
-    }
-
-    void receive(ThriftHiveMetastore.Client reader) throws TException {
-      found = null;
-      try {
-        found = read.reply().receive(reader);
-      } catch (TTransportException | TProtocolException e) {
-        throw e;
-      } catch (TException e) {
-        // The change is on its way, and its own reply decides.
-        LOG.info("The metastore did not show the entry that a change replaces: {}", e.toString());
-      }
+  private static void receive(EntryRead<?> read, ThriftHiveMetastore.Client reader)
+      throws TException {
+    try {
+      Object unused = read.reply().receive(reader);
+    } catch (TTransportException | TProtocolException e) {
+      throw e;
+    } catch (TException e) {
+      // The change is on its way, and its own reply decides.
+      LOG.info("The metastore did not show the entry that a change replaces: {}", e.toString());
     }
   }
 }

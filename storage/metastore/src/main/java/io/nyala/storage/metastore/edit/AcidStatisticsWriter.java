@@ -153,6 +153,7 @@ public final class AcidStatisticsWriter {
       TableName name,
       UnaryOperator<Map<String, String>> change,
       Optional<TransactionalWrite> writeIdentity) {
+    long loadedNanos = System.nanoTime();
     Table table = catalog.loadTable(name);
     if (table == null) {
       return;
@@ -181,6 +182,7 @@ public final class AcidStatisticsWriter {
                 .definitionGuard()
                 .unlessChangedSince(
                     stored,
+                    loadedNanos,
                     table,
                     CatalogEditor.keepStatisticsContext(),
                     (c, sent) -> {

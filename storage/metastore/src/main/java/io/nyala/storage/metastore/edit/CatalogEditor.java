@@ -286,6 +286,7 @@ public final class CatalogEditor {
 
   private void replaceView(TableSnapshot seen, Table view) {
     TableName name = seen.name();
+    long loadedNanos = System.nanoTime();
     Table stored = loadOrThrow(catalog, name);
     TableSnapshot current = MetastoreObjects.table(stored, seen.snapshotId());
     if (!current.isView()
@@ -298,7 +299,7 @@ public final class CatalogEditor {
         .changeExactlyOnce(
             "replace view " + name,
             CatalogChangeTracer.stampAlteredTable(stored, view),
-            storeCall(name, stored, view, new EnvironmentContext(new HashMap<>())));
+            storeCall(name, stored, loadedNanos, view, new EnvironmentContext(new HashMap<>())));
   }
 
   private boolean createInMetastore(Table table, boolean ifNotExists) {
@@ -695,6 +696,7 @@ public final class CatalogEditor {
   }
 
   private void loadAndAlter(TableName name, Consumer<Table> change) {
+    long loadedNanos = System.nanoTime();
     Table table = loadOrThrow(catalog, name);
     Table before = table.deepCopy();
     change.accept(table);
@@ -715,19 +717,20 @@ public final class CatalogEditor {
                           name,
                           "alter " + name,
                           ChangeStep.REPEATABLE,
-                          storeCall(name, before, table, environment)));
+                          storeCall(name, before, loadedNanos, table, environment)));
     } finally {
       catalog.invalidate(name);
     }
   }
 
   private MetastoreCall<Boolean> storeCall(
-      TableName name, Table stored, Table changed, EnvironmentContext options) {
+      TableName name, Table stored, long loadedNanos, Table changed, EnvironmentContext options) {
     return catalog
         .router()
         .definitionGuard()
         .unlessChangedSince(
             stored,
+            loadedNanos,
             changed,
             options,
             (c, sent) ->

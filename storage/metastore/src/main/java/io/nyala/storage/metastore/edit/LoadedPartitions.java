@@ -11,6 +11,7 @@ import org.apache.hadoop.hive.metastore.api.Partition;
 
 /** Partitions that were loaded to be changed, with the calls that store them safely. */
 final class LoadedPartitions {
+  private final long loadedNanos = System.nanoTime();
   private final GetPartitionsByNamesRequest request;
   private final List<Partition> partitions;
   private final List<Partition> originals;
@@ -41,11 +42,14 @@ final class LoadedPartitions {
 
   /** Guards a call that stores partitions, see {@link CrossingChanges}. */
   MetastoreCall<Boolean> guard(List<Partition> changed, MetastoreCall<?> call) {
-    return CrossingChanges.ofPartitions(request, originals, changed, call);
+    return CrossingChanges.ofPartitions(request, originals, loadedNanos, changed, call);
   }
 
-  /** Guards a call that renames the only partition. */
+  /**
+   * Guards a call that renames the only partition, see {@link CrossingChanges#ofRenamedPartition}.
+   */
   MetastoreCall<Boolean> guardRename(String newName, MetastoreCall<?> call) {
-    return CrossingChanges.ofRenamedPartition(request, originals.get(0), newName, call);
+    return CrossingChanges.ofRenamedPartition(
+        request, originals.get(0), loadedNanos, newName, call);
   }
 }

@@ -253,11 +253,23 @@ public final class TableEditor {
    */
   public void setColumns(
       TableName name, String user, List<Column> columns, boolean cascade, boolean records) {
+    setColumns(name, user, columns, cascade, records, stored -> {});
+  }
+
+  /** Like {@link #setColumns}, but first shows the stored columns to a check that may throw. */
+  public void setColumns(
+      TableName name,
+      String user,
+      List<Column> columns,
+      boolean cascade,
+      boolean records,
+      Consumer<List<Column>> check) {
     alterTable(
         name,
         user,
         cascade,
         table -> {
+          check.accept(MetastoreObjects.table(table, 0).columns());
           if (records) {
             table.putToParameters(ColumnHistory.PROPERTY, ColumnHistory.listOf(columns));
           }
@@ -431,6 +443,7 @@ public final class TableEditor {
       boolean cascade,
       Consumer<Table> change,
       BiFunction<Table, Table, ChangeStep> describe) {
+    long loadedNanos = System.nanoTime();
     Table table = CatalogEditor.loadOrThrow(catalog, name);
     requireUnchangedSinceAuthorization(table);
     Table before = table.deepCopy();
@@ -472,7 +485,11 @@ public final class TableEditor {
             .router()
             .definitionGuard()
             .unlessChangedSince(
-                before, table, environment, (c, sent) -> sendAlter(c, name, table, sent)));
+                before,
+                loadedNanos,
+                table,
+                environment,
+                (c, sent) -> sendAlter(c, name, table, sent)));
     catalog.watch().report(before, table);
   }
 
@@ -624,8 +641,10 @@ public final class TableEditor {
     values.forEach(value -> after.add(value == null ? PartitionNames.DEFAULT_PARTITION : value));
     List<String> keys = table.partitionColumns().stream().map(Column::name).toList();
     String renamed = PartitionNames.buildName(keys, values);
-    List<String> before = sendPartitionRename(table, partition.name(), renamed, after);
-    if (location.equals(partition.location())) {
+    LoadedPartitions loaded = new LoadedPartitions(catalog, name, List.of(partition.name()));
+    List<String> before = List.copyOf(loaded.all().get(0).getValues());
+    if (sendPartitionRename(table, loaded, partition.name(), renamed, after)
+        || location.equals(partition.location())) {
       return;
     }
     try {
@@ -638,17 +657,28 @@ public final class TableEditor {
     } catch (NyalaException e) {
       if (e.code() != ErrorCode.OUTCOME_UNKNOWN) {
         DdlRollback.undo(
-            name, e, () -> sendPartitionRename(table, renamed, partition.name(), before));
+            name,
+            e,
+            () ->
+                sendPartitionRename(
+                    table,
+                    new LoadedPartitions(catalog, name, List.of(renamed)),
+                    renamed,
+                    partition.name(),
+                    before));
       }
       throw e;
     }
   }
 
-  /** Gives a partition new values, and returns the old ones. */
-  private List<String> sendPartitionRename(
-      TableSnapshot table, String oldName, String newName, List<String> values) {
+  /** Gives a partition new values. Returns whether somebody has just set another location. */
+  private boolean sendPartitionRename(
+      TableSnapshot table,
+      LoadedPartitions loaded,
+      String oldName,
+      String newName,
+      List<String> values) {
     TableName name = table.name();
-    LoadedPartitions loaded = new LoadedPartitions(catalog, name, List.of(oldName));
     Partition stored = loaded.all().get(0);
     List<String> oldValues = List.copyOf(stored.getValues());
     stored.setValues(values);
@@ -657,15 +687,18 @@ public final class TableEditor {
     if (table.has(METASTORE_TRANSACTIONS)) {
       stored.setParameters(withoutAccuracyMark(stored.getParameters()));
     }
+    MetastoreCall<Boolean> rename =
+        loaded.guardRename(
+            newName,
+            MetastoreCall.of(
+                c -> c.rename_partition(name.database(), name.table(), oldValues, stored)));
+    AtomicBoolean isRelocated = new AtomicBoolean();
     runAlterCall(
         name,
         "partition. ",
         ChangeStep.of(ChangeStep.Kind.PARTITIONS_DROPPED, name, oldName),
-        loaded.guardRename(
-            newName,
-            MetastoreCall.of(
-                c -> c.rename_partition(name.database(), name.table(), oldValues, stored))));
-    return oldValues;
+        MetastoreCall.of(c -> isRelocated.set(rename.run(c))));
+    return isRelocated.get();
   }
 
   /**

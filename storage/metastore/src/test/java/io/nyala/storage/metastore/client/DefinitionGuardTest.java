@@ -52,6 +52,7 @@ final class DefinitionGuardTest {
         guard
             .unlessChangedSince(
                 stored,
+                System.nanoTime(),
                 stored,
                 new EnvironmentContext(new HashMap<>()),
                 (client, options) -> {
