@@ -19,6 +19,7 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -179,7 +180,12 @@ public final class ColumnChanges {
    * added since. During compilation, the error makes the statement compile again.
    */
   private void requireSameColumns(TableSnapshot table) {
-    if (!TableChangeCompiler.reloadTable(catalog, table.name()).columns().equals(table.columns())) {
+    // The snapshot of a remote table lacks its metadata columns here, and is checked under its
+    // lock.
+    if (RemoteTableKind.ofParameters(table.parameters()).isEmpty()
+        && !TableChangeCompiler.reloadTable(catalog, table.name())
+            .columns()
+            .equals(table.columns())) {
       throw new NyalaException(
           ErrorCode.STALE_SNAPSHOT,
           "The columns of table " + table.name() + " have changed; run this statement again");

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.storage.metastore.statistics.AccurateStatistics;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -17,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.hadoop.hive.common.StatsSetupConst;
 import org.apache.hadoop.hive.metastore.api.EnvironmentContext;
 import org.apache.hadoop.hive.metastore.api.GetPartitionsByNamesRequest;
 import org.apache.hadoop.hive.metastore.api.MetaException;
@@ -348,7 +348,7 @@ public final class CrossingChanges {
    */
   private static Map<String, String> withoutAccuracyMark(@Nullable Map<String, String> parameters) {
     Map<String, String> kept = new HashMap<>(orEmpty(parameters));
-    kept.remove(AccurateStatistics.PARAMETER_NAME);
+    kept.remove(StatsSetupConst.COLUMN_STATS_ACCURATE);
     return kept;
   }
 
