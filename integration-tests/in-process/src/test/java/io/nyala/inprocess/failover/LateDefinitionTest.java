@@ -206,7 +206,7 @@ final class LateDefinitionTest {
   }
 
   @Test
-  void keepsNewerPropertyWithTheSameTimeAfterAPause() throws Exception {
+  void keepsNewerPropertyWithTheSameTime() throws Exception {
     String name = newName();
     run("create table " + name + " (n int)");
     setComment(name, "older", 1);
@@ -215,13 +215,50 @@ final class LateDefinitionTest {
         cross(
             ALTER,
             "alter table " + name + " add columns (m int)",
+            () -> setComment(name, "newer", 1));
+
+    assertThat(message).contains("run this statement again");
+    assertThat(load(name).getParameters()).containsEntry("comment", "newer");
+  }
+
+  @Test
+  void keepsNewerRowCountAfterAPause() throws Exception {
+    String name = newName();
+    run("create table " + name + " (n int)");
+
+    String message =
+        cross(
+            ALTER,
+            "alter table " + name + " add columns (m int)",
             () -> {
-              setComment(name, "newer", 1);
+              changeTable(name, table -> table.putToParameters("numRows", "7"));
               Thread.sleep(2_100);
             });
 
     assertThat(message).contains("run this statement again");
-    assertThat(load(name).getParameters()).containsEntry("comment", "newer");
+    assertThat(load(name).getParameters()).containsEntry("numRows", "7");
+  }
+
+  @Test
+  void statisticsKeepNewerPropertyOfPartition() throws Exception {
+    String name = newName();
+    run("create table " + name + " (n int) partitioned by (p int)");
+    run("alter table " + name + " add partition (p=1)");
+    Partition partition = loadPartition(name, "1");
+    partition.putToParameters("checked", "yes");
+
+    String message =
+        cross(
+            ALTER_PARTITIONS,
+            "insert into " + name + " partition (p=1) values (2)",
+            () ->
+                otherEngine.alter_partitions_with_environment_context(
+                    "late", name, List.of(partition), KEEP_STATISTICS));
+
+    assertThat(message).isEmpty();
+    assertThat(loadPartition(name, "1").getParameters())
+        .containsEntry("checked", "yes")
+        .containsEntry("numFiles", "1");
   }
 
   @ParameterizedTest

@@ -36,14 +36,17 @@ import org.slf4j.LoggerFactory;
  * travels with a read of the entry ({@link ReadingAheadClient}). If the read shows somebody else's
  * change, that entry is stored again, and the call fails as if the metastore had refused it.
  *
- * <p>Concurrent writers change each other's statistics and stamps all the time, so parameters are
- * compared only for a call that is late.
+ * <p>Concurrent writers change each other's statistics all the time, so these are compared only for
+ * a call that is late.
  */
 public final class CrossingChanges {
   private static final Logger LOG = LoggerFactory.getLogger(CrossingChanges.class);
 
   /** Shorter than the silence after which other coordinators release a coordinator's locks. */
   private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final List<String> STATISTICS =
+      List.of("numFiles", "numFilesErasureCoded", "numRows", "rawDataSize", "totalSize");
 
   private CrossingChanges() {}
 
@@ -324,14 +327,13 @@ public final class CrossingChanges {
   }
 
   private static boolean differs(Partition found, @Nullable Partition known, long loadedNanos) {
+    boolean isLate = isLate(loadedNanos);
     return known == null
         || !Objects.equals(found.getSd(), known.getSd())
-        || (isLate(loadedNanos)
-            && !orEmpty(found.getParameters()).equals(orEmpty(known.getParameters())));
+        || !compared(found.getParameters(), isLate).equals(compared(known.getParameters(), isLate));
   }
 
-  private static List<@Nullable Object> definition(Table table, boolean hasAllParameters) {
-    Map<String, String> parameters = orEmpty(table.getParameters());
+  private static List<@Nullable Object> definition(Table table, boolean isLate) {
     return Arrays.asList(
         table.getSd(),
         table.getPartitionKeys(),
@@ -339,7 +341,17 @@ public final class CrossingChanges {
         table.getOwner(),
         table.isRewriteEnabled(),
         table.getViewExpandedText(),
-        hasAllParameters ? parameters : parameters.get(IcebergConditions.LAST_DDL_TIME));
+        compared(table.getParameters(), isLate));
+  }
+
+  private static Map<String, String> compared(
+      @Nullable Map<String, String> parameters, boolean isLate) {
+    if (isLate) {
+      return orEmpty(parameters);
+    }
+    Map<String, String> kept = withoutAccuracyMark(parameters);
+    STATISTICS.forEach(kept::remove);
+    return kept;
   }
 
   /**

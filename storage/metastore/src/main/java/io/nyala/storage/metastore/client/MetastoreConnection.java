@@ -6,7 +6,6 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -16,7 +15,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
 import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
@@ -114,12 +112,7 @@ final class MetastoreConnection implements AutoCloseable {
     TConfiguration limits =
         new TConfiguration(
             MAX_MESSAGE_BYTES, MAX_MESSAGE_BYTES, TConfiguration.DEFAULT_RECURSION_DEPTH);
-    TTransport socket =
-        connect(
-            limits,
-            server,
-            checkMillis,
-            in -> new AbandonableInputStream(in, timeoutMillis, shouldGiveUp));
+    TTransport socket = connect(limits, server, checkMillis, timeoutMillis, shouldGiveUp);
     if (!address.usesKerberos()) {
       return new MetastoreConnection(server, socket);
     }
@@ -154,19 +147,20 @@ final class MetastoreConnection implements AutoCloseable {
   private static TTransport connect(
       TConfiguration limits,
       MetastoreAddress.Server server,
+      int checkMillis,
       int timeoutMillis,
-      UnaryOperator<InputStream> watch)
+      BooleanSupplier shouldGiveUp)
       throws TTransportException {
     Socket socket = null;
     try {
       socket = SocketChannel.open().socket();
       socket.setTcpNoDelay(true);
       socket.setKeepAlive(true);
-      socket.setSoTimeout(timeoutMillis);
-      socket.connect(new InetSocketAddress(server.host(), server.port()), timeoutMillis);
+      socket.setSoTimeout(checkMillis);
+      socket.connect(new InetSocketAddress(server.host(), server.port()), checkMillis);
       return new TIOStreamTransport(
           limits,
-          new BufferedInputStream(watch.apply(socket.getInputStream())),
+          new BufferedInputStream(new AbandonableInputStream(socket, timeoutMillis, shouldGiveUp)),
           new BufferedOutputStream(socket.getOutputStream()));
     } catch (IOException e) {
       close(socket);
@@ -177,13 +171,20 @@ final class MetastoreConnection implements AutoCloseable {
   /**
    * An input stream that repeats a read after each socket timeout. The read fails when the call's
    * timeout has passed, or when {@code shouldGiveUp} returns true.
+   *
+   * <p>The connection then ends with a reset. After an ordinary close, the kernel would go on to
+   * deliver the call, and a server that continues could send one more reply. Now it fails to answer
+   * the read of a {@link ReadingAheadClient}, and never starts the change behind that read.
    */
   private static final class AbandonableInputStream extends FilterInputStream {
+    private final Socket socket;
     private final long timeoutNanos;
     private final BooleanSupplier shouldGiveUp;
 
-    AbandonableInputStream(InputStream socket, int timeoutMillis, BooleanSupplier shouldGiveUp) {
-      super(socket);
+    AbandonableInputStream(Socket socket, int timeoutMillis, BooleanSupplier shouldGiveUp)
+        throws IOException {
+      super(socket.getInputStream());
+      this.socket = socket;
       this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
       this.shouldGiveUp = shouldGiveUp;
     }
@@ -198,6 +199,7 @@ final class MetastoreConnection implements AutoCloseable {
           boolean isGivenUp =
               System.nanoTime() - start >= timeoutNanos || shouldGiveUp.getAsBoolean();
           if (isGivenUp && in.available() == 0) {
+            socket.setSoLinger(true, 0);
             throw e;
           }
         }
