@@ -10,6 +10,7 @@ import io.nyala.spi.session.CancellationToken;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.hadoop.hive.metastore.api.FieldSchema;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -158,6 +159,25 @@ class KafkaWriteTest {
     for (String[] each : refused) {
       assertThat(lab.ask(each[0]).error()).as(each[0]).containsIgnoringCase(each[1]);
     }
+  }
+
+  @Test
+  void aNewColumnKeepsOneThatTheCacheLacks() throws Exception {
+    lab.create(
+        "crossed",
+        1,
+        "(n int)",
+        "'kafka.serde.class'='org.apache.hadoop.hive.serde2.OpenCSVSerde'");
+    lab.run("select * from crossed");
+    lab.server
+        .metastore()
+        .table("default", "crossed")
+        .getSd()
+        .addToCols(new FieldSchema("d", "int", null));
+
+    lab.run("alter table crossed add columns (m int)");
+
+    assertThat(lab.server.columns("crossed")).extracting(Column::name).startsWith("n", "d", "m");
   }
 
   @Test

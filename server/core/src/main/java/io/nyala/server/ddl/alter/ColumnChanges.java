@@ -19,6 +19,7 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.RemoteTable;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableName;
@@ -35,6 +36,7 @@ import io.nyala.storage.metastore.ConstraintTransfer;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.model.Constraint;
+import io.nyala.storage.metastore.model.KafkaColumns;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.StorageDescriptorEditor;
 import io.nyala.storage.metastore.model.StorageFormats;
@@ -180,16 +182,24 @@ public final class ColumnChanges {
    * added since. During compilation, the error makes the statement compile again.
    */
   private void requireSameColumns(TableSnapshot table) {
-    // The snapshot of a remote table lacks its metadata columns here, and is checked under its
-    // lock.
-    if (RemoteTableKind.ofParameters(table.parameters()).isEmpty()
-        && !TableChangeCompiler.reloadTable(catalog, table.name())
-            .columns()
-            .equals(table.columns())) {
+    if (!comparableColumns(TableChangeCompiler.reloadTable(catalog, table.name()))
+        .equals(comparableColumns(table))) {
       throw new NyalaException(
           ErrorCode.STALE_SNAPSHOT,
           "The columns of table " + table.name() + " have changed; run this statement again");
     }
+  }
+
+  /** The metastore has neither the metadata columns of a Kafka table nor its derived types. */
+  private static List<Column> comparableColumns(TableSnapshot table) {
+    return RemoteTableKind.ofParameters(table.parameters())
+        .filter(kind -> kind == RemoteTableKind.KAFKA)
+        .map(
+            kind ->
+                KafkaColumns.deriveOrKeepStored(
+                    kind.withoutMetadataColumns(table.columns()),
+                    RemoteTable.of(table).properties()))
+        .orElse(table.columns());
   }
 
   /** Returns the action that gives partitions their present columns back. */
