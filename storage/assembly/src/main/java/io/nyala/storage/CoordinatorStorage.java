@@ -252,6 +252,7 @@ public final class CoordinatorStorage implements AutoCloseable {
             locks,
             work,
             deferredDeletions,
+            writeTransactions,
             faults);
     this.editors =
         new CatalogEditors(

@@ -94,8 +94,10 @@ record IcebergTableChanges(
     Runnable acceptRename =
         RenameAwareAccess.prepareRename(context.accessControl(), table.name(), target);
     // Recovery finds the tables of an unfinished statement by their names.
-    commitLog.requireNoUnfinishedWrite(table.name(), table.location());
+    Runnable requireNoWrite =
+        () -> commitLog.requireNoUnfinishedWrite(table.name(), table.location());
     if (metastore.externalCatalogs().containsDatabase(target.database())) {
+      requireNoWrite.run();
       return CatalogStatementFactory.cancellableAction(cancellation ->
           metastoreChanges.renameWithinLimit(
               context,
@@ -115,6 +117,7 @@ record IcebergTableChanges(
             context,
             table,
             () -> {
+              requireNoWrite.run();
               editor.addColumnTags(table.name(), context.user(), tags);
               metastoreChanges.renameWithinLimit(
                   context,

@@ -329,10 +329,8 @@ class EarlierWriteTest {
     assertNothingLeft();
   }
 
-  /** Its recovery would take out of the metastore what the other one finds there. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void partitionsThatItAddedStayWhileOthersMayFillThem(boolean filled) throws IOException {
+  /** Leaves a write that has added a partition, and has been withdrawn but not rolled back. */
+  private void failBeforeRollback() throws IOException {
     create(KEYS);
     FaultPoints refusing =
         name -> {
@@ -346,6 +344,22 @@ class EarlierWriteTest {
       assertThatThrownBy(() -> commit(write, "earlier", "k=x"))
           .hasMessageContaining("No rows were written");
     }
+  }
+
+  @Test
+  void aRenameEndsTheRollbackOfAFailedWrite() throws IOException {
+    failBeforeRollback();
+    TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
+    storage.editors().directoryMoves().requireMovable(table);
+    assertThat(partitions()).isEmpty();
+    assertThat(storage.writeTransactions().commitLog().unfinishedEntries()).isEmpty();
+  }
+
+  /** Its recovery would take out of the metastore what the other one finds there. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void partitionsThatItAddedStayWhileOthersMayFillThem(boolean filled) throws IOException {
+    failBeforeRollback();
     WriteTransaction later = begin(storage, "bob", "later", false);
     storage.recover();
     assertThat(partitions()).containsExactly("k=x");

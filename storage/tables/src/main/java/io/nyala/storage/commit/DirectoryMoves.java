@@ -45,6 +45,7 @@ public record DirectoryMoves(
     MetastoreLocks locks,
     RunningWorkTracker workInProgress,
     DeferredDeletions deletions,
+    WriteTransactionService writes,
     FaultPoints faults) {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryMoves.class);
 
@@ -101,6 +102,9 @@ public record DirectoryMoves(
    */
   public void requireNoPendingChange(TableSnapshot table) {
     requireNoPendingMove(table.name());
+    if (!CatalogOverlay.isActive()) {
+      writes.recovery().endRollbacks(table.name());
+    }
     if (!table.location().isEmpty()) {
       commitLog.requireNoUnfinishedWrite(table.name(), hdfs.qualify(table.location()).toString());
     }
@@ -130,6 +134,7 @@ public record DirectoryMoves(
       recover(
           move -> move.involvesTable(table)); // An undone move keeps its note for one more round.
       requireNoPendingMove(table);
+      writes.recovery().endRollbacks(table);
       commitLog.requireNoUnsettledWrite(table);
       deletions.settle(table, directory -> true);
     }

@@ -203,6 +203,19 @@ final class WriteRecovery {
   }
 
   /**
+   * Ends the rollbacks of failed writes to a table whose exclusive lock the caller holds. A failed
+   * write exchanges its shared lock for an exclusive one, and the caller can come in between.
+   */
+  void endRollbacks(TableName table) {
+    for (CommitLog.Entry entry : commitLog.unfinishedEntries()) {
+      if (entry.state() == CommitState.ROLLBACK
+          && entry.record().tables().stream().anyMatch(change -> change.table().equals(table))) {
+        boolean unused = tryRecover(entry, Set.of(table), 0);
+      }
+    }
+  }
+
+  /**
    * Recovers an interrupted write from its commit log entry, by completing it or rolling it back.
    * Returns false if the write cannot be recovered yet.
    */
