@@ -197,11 +197,12 @@ final class DirectoryOwnersTest {
         .tablesByLocation()
         .replaceTenants(Map.of(directory + "/e/tenant", "a"), Map.of());
     scan();
-    Removal removal = files().remove(paths("e"), owner -> false, true);
+    Removal removal = files().remove(paths("e"), owner -> false, any -> true, true);
     assertThat(kept).allMatch(Files::exists);
     assertThat(removed).noneMatch(Files::exists);
     assertThat(removal.warnings()).singleElement().asString().contains("were kept");
-    assertThat(files().remove(paths("e/tenant"), owner -> false, true).failures()).isEmpty();
+    assertThat(files().remove(paths("e/tenant"), owner -> false, any -> true, true).failures())
+        .isEmpty();
     assertThat(directory.resolve("e/tenant")).isEmptyDirectory();
     run("drop database inner_db");
   }
@@ -268,7 +269,7 @@ final class DirectoryOwnersTest {
     Path file = oldFile("h/rows");
     HdfsAccess hdfs = new HdfsAccess(site.server.storage().hdfs().configuration());
     assertThat(hdfs.userFiles().isExclusive(paths("h"), owner -> false)).isFalse();
-    assertThat(hdfs.userFiles().remove(paths("h"), owner -> false, true).warnings())
+    assertThat(hdfs.userFiles().remove(paths("h"), owner -> false, any -> true, true).warnings())
         .singleElement()
         .asString()
         .contains("were kept", "does not know the owners");

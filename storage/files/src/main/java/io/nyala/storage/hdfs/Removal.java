@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The outcome of {@link UserFiles#remove}.
  *
- * @param hasSpared whether files were kept because they have another owner
+ * @param hasSpared whether files were kept because they have another owner, or are new
  * @param leftovers what could only be hidden; the caller must {@linkplain UserFiles#removeHidden
  *     remove} it later
  * @param failures the reasons why other files are still in place
@@ -26,7 +26,7 @@ public record Removal(
     if (hasSpared) {
       warnings.add(
           "Some files were kept, because they belong to another table, partition, database or"
-              + " tenant");
+              + " tenant, or have arrived during the drop");
     }
     if (!failures.isEmpty()) {
       // A path can contain partition values that the user may not read.

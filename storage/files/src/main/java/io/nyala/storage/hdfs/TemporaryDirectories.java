@@ -210,7 +210,7 @@ public final class TemporaryDirectories {
         Predicate<DirectoryOwner> isDropped = isOwn.and(owner -> owner.isAt(new Path(location)));
         var unused = files.otherOwners(directory, isDropped);
         files
-            .remove(directory, isDropped, true)
+            .remove(directory, isDropped, file -> true, true)
             .warnings()
             .forEach(warning -> LOG.warn("Removal of {}: {}", location, warning));
       }

@@ -222,10 +222,14 @@ public final class UserFiles {
    * <p>What can be neither deleted nor moved to the trash gets a hidden name in the same parent. A
    * new directory with the original name then does not contain the old files.
    *
+   * @param isDropped accepts the files to remove. All others stay, with their directories
    * @param purge whether to delete at once even if there is a {@linkplain #moveToTrash trash}
    */
   public Removal remove(
-      Collection<Path> directories, Predicate<DirectoryOwner> isOwn, boolean purge) {
+      Collection<Path> directories,
+      Predicate<DirectoryOwner> isOwn,
+      Predicate<FileStatus> isDropped,
+      boolean purge) {
     Map<Path, List<DirectoryOwner>> others;
     try {
       others = find(directories, isOwn, Certainty.KNOWN, /* mayWait= */ false);
@@ -235,19 +239,41 @@ public final class UserFiles {
     }
     List<HiddenDirectory> leftovers = new ArrayList<>();
     List<NyalaException> failures = new ArrayList<>();
+    boolean hasSpared = !others.isEmpty();
     for (Path directory : directories) {
       try {
         for (Path part :
             partsWithout(
                 directory, others.getOrDefault(directory, List.of()), /* isRoot= */ true)) {
-          removeWhole(part, purge, leftovers);
+          List<Path> dropped = droppedParts(part, isDropped);
+          hasSpared |= !dropped.equals(List.of(part));
+          dropped.forEach(each -> removeWhole(each, purge, leftovers));
         }
       } catch (NyalaException e) {
         LOG.warn("Cannot remove {} completely: {}", directory, e.getMessage());
         failures.add(e);
       }
     }
-    return new Removal(!others.isEmpty(), leftovers, failures);
+    return new Removal(hasSpared, leftovers, failures);
+  }
+
+  /** Returns the largest parts of a file or directory that hold only dropped files. */
+  private List<Path> droppedParts(Path path, Predicate<FileStatus> isDropped) {
+    List<Path> parts = new ArrayList<>();
+    boolean isWhole = true;
+    for (FileStatus entry : DirectorySearch.list(hdfs, path)) {
+      // Nyala's hidden files go only with their directory.
+      if (!entry.getPath().getName().startsWith(".nyala-")) {
+        List<Path> whole = List.of(entry.getPath());
+        List<Path> found =
+            entry.isDirectory()
+                ? droppedParts(entry.getPath(), isDropped)
+                : isDropped.test(entry) ? whole : List.of();
+        isWhole &= found.equals(whole);
+        parts.addAll(found);
+      }
+    }
+    return isWhole ? List.of(path) : parts;
   }
 
   /**
@@ -270,21 +296,14 @@ public final class UserFiles {
             owner -> owner.isAt(path) && !(isRoot && owner.kind() == DirectoryOwner.Kind.TENANT))) {
       return List.of();
     }
-    List<Path> parts = new ArrayList<>();
-    try {
-      FileSystem files = hdfs.fileSystem(path);
-      if (files.getFileStatus(path).isFile()) {
-        return List.of(path);
-      }
-      for (FileStatus entry : files.listStatus(path)) {
-        parts.addAll(partsWithout(new Path(path + "/" + entry.getPath().getName()), inside, false));
-      }
-    } catch (FileNotFoundException e) {
-      return List.of();
-    } catch (IOException e) {
-      throw HdfsAccess.storageError("list", path, e);
+    FileStatus status = hdfs.statusOrNull(path);
+    if (status != null && status.isFile()) {
+      return List.of(path);
     }
-    return parts;
+    return DirectorySearch.list(hdfs, path).stream()
+        .map(entry -> new Path(path + "/" + entry.getPath().getName()))
+        .flatMap(child -> partsWithout(child, inside, false).stream())
+        .toList();
   }
 
   private static boolean contains(Path directory, Path path) {

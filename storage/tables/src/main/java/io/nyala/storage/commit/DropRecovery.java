@@ -7,7 +7,6 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.commit.log.CommitLog;
 import io.nyala.storage.hdfs.DirectoryOwner;
-import io.nyala.storage.hdfs.DirectorySearch;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.OwnerSearch;
 import io.nyala.storage.hdfs.OwnerSearch.Certainty;
@@ -18,14 +17,12 @@ import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.KeptRows;
 import io.nyala.storage.metastore.edit.LaterDeletions;
 import io.nyala.storage.metastore.edit.LaterDeletions.DroppedDirectories;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 
 /**
@@ -55,18 +52,9 @@ record DropRecovery(
       others = user.userFiles().find(present, owner -> false, Certainty.INNER, /* mayWait= */ true);
       purge = false;
     }
-    List<Path> parts = new ArrayList<>();
-    for (Path directory : present) {
-      // A table that lies exactly at a tenant's path loses its files too.
-      List<DirectoryOwner> spared =
-          others.getOrDefault(directory, List.of()).stream()
-              .filter(owner -> owner.kind() != DirectoryOwner.Kind.TENANT || !owner.isAt(directory))
-              .toList();
-      for (Path part : user.userFiles().partsWithout(directory, spared)) {
-        parts.addAll(droppedParts(part, fingerprints));
-      }
-    }
-    Removal removal = user.userFiles().remove(parts, owner -> false, purge);
+    Removal removal =
+        user.userFiles()
+            .remove(present, owner -> false, LaterDeletions.isAmong(fingerprints), purge);
     removal.leftovers().forEach(later::defer);
     if (!removal.failures().isEmpty()) {
       throw removal.failures().get(0);
@@ -77,26 +65,6 @@ record DropRecovery(
 
   static boolean needsScan(Exception failure) {
     return String.valueOf(failure.getMessage()).startsWith(OwnerSearch.NEEDS_SCAN);
-  }
-
-  /** Returns the largest parts of a file or directory that hold no file from after the drop. */
-  private List<Path> droppedParts(Path path, Set<Long> fingerprints) {
-    List<Path> parts = new ArrayList<>();
-    boolean isWhole = true;
-    for (FileStatus entry : DirectorySearch.list(user, path)) {
-      List<Path> whole = List.of(entry.getPath());
-      List<Path> found;
-      if (entry.getPath().getName().startsWith(".nyala-")) {
-        continue; // goes only with its directory
-      } else if (entry.isDirectory()) {
-        found = droppedParts(entry.getPath(), fingerprints);
-      } else {
-        found = fingerprints.contains(LaterDeletions.fingerprint(entry)) ? whole : List.of();
-      }
-      isWhole &= found.equals(whole);
-      parts.addAll(found);
-    }
-    return isWhole ? List.of(path) : parts;
   }
 
   /** Asks the metastore itself, because the index of owners can lack another engine's partition. */

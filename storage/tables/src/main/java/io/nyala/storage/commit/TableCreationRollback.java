@@ -192,7 +192,10 @@ public final class TableCreationRollback {
       editor.dropKeepingFiles(table.name());
       hdfs.userFiles()
           .remove(
-              List.of(new Path(table.location())), owner -> owner.belongsTo(table.name()), true);
+              List.of(new Path(table.location())),
+              owner -> owner.belongsTo(table.name()),
+              file -> true,
+              true);
     }
   }
 }

@@ -20,7 +20,6 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -33,8 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The directories that one drop removes. Nyala removes them after the metastore has dropped their
- * objects. A drop names its object only by name, so a late call that deleted data could take the
- * files of a later table. Not thread-safe; blocks.
+ * objects, and only with the files that it has seen before. A drop names its object only by name,
+ * so a late call that deleted data could take the files of a later table. Not thread-safe; blocks.
  */
 final class DroppedFiles {
   private static final Logger LOG = LoggerFactory.getLogger(DroppedFiles.class);
@@ -57,15 +56,12 @@ final class DroppedFiles {
   /** The locations of tables that leave the catalog with this drop, but keep their files. */
   private final List<DirectoryOwner> keptLocations = new ArrayList<>();
 
-  private final Set<TableName> keptTables = new HashSet<>();
-
-  /** The fingerprints of the files that the searches before the drop have met. */
+  /** The fingerprints of the files that the drop takes. */
   private final Set<Long> presentFiles = new HashSet<>();
 
   private boolean mayMetastoreDelete;
   private boolean hasInaccessibleDirectory;
   private boolean needsKnownOwners;
-  private boolean hasRemainingFiles;
 
   DroppedFiles(TableDirectories access, LaterDeletions later, Predicate<DirectoryOwner> isDropped) {
     this.access = access;
@@ -92,7 +88,6 @@ final class DroppedFiles {
 
   /** Spares the files of a table that is dropped too, such as an external one of a database. */
   void keep(TableName table, List<String> locations) {
-    keptTables.add(table);
     for (String location : locations) {
       keptLocations.add(
           new DirectoryOwner(
@@ -148,16 +143,13 @@ final class DroppedFiles {
     boolean isExclusive = indexed.isPresent() && others.isEmpty();
     access.requireRemovable(partsWithout(others, owner -> true));
     // A table that lies exactly at a tenant's path loses its files too.
-    List<Path> removedParts =
-        partsWithout(others, owner -> owner.kind() != DirectoryOwner.Kind.TENANT);
-    requireNoUnregisteredTable(removedParts);
+    requireNoUnregisteredTable(
+        partsWithout(others, owner -> owner.kind() != DirectoryOwner.Kind.TENANT));
     boolean metastoreDeletes = mayMetastoreDelete && isExclusive && !allDirectories.isEmpty();
     KeptRows keptRows = new KeptRows(hdfs);
-    List<DroppedDirectories> whole = List.copyOf(tables);
-    leaveOutKeptTables(others, indexed.isPresent());
     List<DroppedDirectories> objects =
         tables.stream().filter(object -> !object.directories().isEmpty()).toList();
-    List<Path> markers = keptRows.mark(whole, others);
+    List<Path> markers = keptRows.mark(objects, others);
     LaterDeletions.AnnouncedDrop announced = later.announce(hdfs.user(), objects, presentFiles);
     try {
       dropInMetastore.accept(() -> {
@@ -187,37 +179,17 @@ final class DroppedFiles {
       throw e instanceof NyalaException failure ? explainUnusableFileSystem(failure) : e;
     }
     boolean isSettled = false;
-    boolean hasNewFiles = false;
     try {
-      hasNewFiles = mayHaveNewFiles(removedParts);
-      if (hasNewFiles) {
-        hasRemainingFiles = true;
-        warnings.add("The directory may have received new files, which stay");
-      } else if (indexed.isPresent() || findOtherOwners().filter(Map::isEmpty).isPresent()) {
-        removeAll(metastoreDeletes);
+      if (indexed.isPresent() || findOtherOwners().filter(Map::isEmpty).isPresent()) {
+        isSettled = removeAll(metastoreDeletes);
       } else {
-        hasRemainingFiles = true;
         warnings.add(
             "The files were kept, because their other owners could not be determined. They are removed as soon as possible");
       }
-      isSettled = !hasRemainingFiles;
     } finally {
       announced.end(isSettled);
     }
-    if (hasNewFiles && !(indexed.isPresent() && removeKnownFiles(objects))) {
-      warnings.add("The dropped files are removed as soon as possible");
-    }
     return new DropReport(findTrash(), List.copyOf(warnings));
-  }
-
-  /** Runs the drop's recovery, which removes only the files from before the drop. */
-  private boolean removeKnownFiles(List<DroppedDirectories> objects) {
-    try {
-      return objects.isEmpty() || later.settle(objects.get(0).name(), directory -> true);
-    } catch (NyalaException e) {
-      LOG.warn("Recovery will remove the dropped files: {}", e.getMessage());
-      return false;
-    }
   }
 
   /** Adds the remedy to the error of a drop whose files lie in a file system that is gone. */
@@ -249,29 +221,6 @@ final class DroppedFiles {
       }
     }
     return others;
-  }
-
-  /**
-   * Narrows the directories that hold files of kept tables. After the drop, nothing tells the
-   * removal or its recovery about these tables.
-   */
-  private void leaveOutKeptTables(Map<Path, List<DirectoryOwner>> others, boolean areOwnersKnown) {
-    Function<Path, Stream<Path>> narrow =
-        directory -> {
-          List<DirectoryOwner> owners = others.getOrDefault(directory, List.of());
-          if (owners.stream()
-              .map(owner -> new TableName(owner.database(), owner.table()))
-              .noneMatch(keptTables::contains)) {
-            return Stream.of(directory);
-          }
-          warnings.addAll(new Removal(true, List.of(), List.of()).warnings());
-          return areOwnersKnown
-              ? hdfs.userFiles().partsWithout(directory, owners).stream()
-              : Stream.empty();
-        };
-    tables.replaceAll(table ->
-        new DroppedDirectories(
-            table.name(), table.directories().stream().flatMap(narrow).toList(), table.purge()));
   }
 
   private static List<Path> directoriesOf(List<DroppedDirectories> objects) {
@@ -316,20 +265,6 @@ final class DroppedFiles {
     }
   }
 
-  /** Returns whether a later table may have files here, as after a call that was delayed. */
-  private boolean mayHaveNewFiles(List<Path> parts) {
-    DirectorySearch search =
-        new DirectorySearch(hdfs, entry -> entry.getName().startsWith(".nyala-"));
-    Predicate<FileStatus> isNew =
-        entry -> entry.isFile() && !presentFiles.contains(LaterDeletions.fingerprint(entry));
-    try {
-      return parts.stream().anyMatch(part -> search.anyMatch(part, isNew));
-    } catch (NyalaException e) {
-      LOG.warn("Cannot list the files of a drop again: {}", e.getMessage());
-      return true;
-    }
-  }
-
   /** Notes that an entry is present, and returns the directory of the table that it describes. */
   private Optional<Path> inspect(FileStatus entry) {
     if (entry.isFile()) {
@@ -347,17 +282,19 @@ final class DroppedFiles {
         : Optional.of(parent).filter(root -> TABLE_LOGS.contains(entry.getName()));
   }
 
-  private void removeAll(boolean metastoreDeletes) {
+  /** Returns false if dropped files remain. */
+  private boolean removeAll(boolean metastoreDeletes) {
     // After the metastore's deletion, an owner with a dropped name is a new one with new files.
     Predicate<DirectoryOwner> isOwn = metastoreDeletes ? owner -> false : isDropped;
-    remove(isOwn, false);
-    remove(isOwn, true);
+    boolean isDone = remove(isOwn, false);
+    isDone &= remove(isOwn, true);
     if (hasInaccessibleDirectory && !metastoreDeletes) {
       warnings.add("Some files were kept, because this server cannot use their file system");
     }
-    if (hasRemainingFiles) {
+    if (!isDone) {
       warnings.add("The remaining files are removed as soon as possible");
     }
+    return isDone;
   }
 
   private List<Path> partsWithout(
@@ -373,18 +310,21 @@ final class DroppedFiles {
   }
 
   /** Removes what still exists of the directories, with a second attempt after a failure. */
-  private void remove(Predicate<DirectoryOwner> isOwn, boolean purge) {
+  private boolean remove(Predicate<DirectoryOwner> isOwn, boolean purge) {
     List<Path> directories =
         directoriesOf(tables.stream().filter(object -> object.purge() == purge).toList());
     for (int attempt = 1; ; attempt++) {
       Removal removal =
           hdfs.userFiles()
-              .remove(directories.stream().filter(hdfs::mayExist).toList(), isOwn, purge);
+              .remove(
+                  directories.stream().filter(hdfs::mayExist).toList(),
+                  isOwn,
+                  LaterDeletions.isAmong(presentFiles),
+                  purge);
       removal.leftovers().forEach(later::defer);
       if (removal.failures().isEmpty() || attempt == 2) {
         warnings.addAll(removal.warnings());
-        hasRemainingFiles |= !removal.failures().isEmpty();
-        return;
+        return removal.failures().isEmpty();
       }
     }
   }

@@ -61,7 +61,7 @@ public record DroppedPartitionFiles(HdfsAccess hdfs, TableSnapshot table) {
     }
     Set<Path> dropped =
         listDataFiles(directory).stream()
-            .filter(file -> recorded.contains(LaterDeletions.fingerprint(file)))
+            .filter(LaterDeletions.isAmong(recorded))
             .map(file -> Path.getPathWithoutSchemeAndAuthority(file.getPath()))
             .collect(Collectors.toSet());
     return files.stream()

@@ -53,6 +53,10 @@ public interface LaterDeletions {
     return false;
   }
 
+  static Predicate<FileStatus> isAmong(Set<Long> fingerprints) {
+    return file -> fingerprints.contains(fingerprint(file));
+  }
+
   /** Returns a number that differs for a file that is later written or moved to the same path. */
   static long fingerprint(FileStatus file) {
     long id = FileIdentity.id(file); // An inode stays the same file when its writer closes it.
