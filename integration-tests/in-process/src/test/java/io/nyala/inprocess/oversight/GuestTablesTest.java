@@ -1,10 +1,12 @@
 package io.nyala.inprocess.oversight;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.PATH;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -211,6 +213,56 @@ final class GuestTablesTest {
   }
 
   @Test
+  void aMovedTableStaysTheHomeOfItsFilesWhenAPartitionBecomesAGuest() {
+    run(
+        "ann",
+        "create external table a.e# (id int) partitioned by (p int) stored as parquet",
+        "insert into a.e# values (1, 1)");
+    run(
+        "admin",
+        "alter table a.e# rename to b.e#",
+        "alter table b.e# add partition (p=2) location '$home/t#'",
+        "create external table a.g# (id int) stored as parquet location '$home/e#/p=1'");
+    run("bob", "create mask on table b.e# (id) to user ann using mask_null");
+    assertDenied("ann", "row filter, mask or denial", "select id from a.g#");
+  }
+
+  @Test
+  void aMovedTableThatCannotBeReadClosesOnlyItsGuests() {
+    run("ann", "create external table a.e# (id int)", "insert into a.e# values (1)");
+    run(
+        "admin",
+        "alter table a.e# rename to b.e#",
+        "create external table a.g# (id int) location '$home/e#'");
+    damage("b", "e#");
+    assertThat(cluster.ask("ann", expand("select id from a.g#")).error())
+        .contains("whose definition cannot be read")
+        .doesNotContain("b.e");
+    assertThat(run("ann", "select id from a.t#")).isEqualTo("[[1]]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b"})
+  void aNewTableAvoidsTheFilesOfARenamedTableThatCannotBeRead(String database) throws Exception {
+    run("ann", "create external table a.e# (id int)", "insert into a.e# values (1)");
+    run("admin", "alter table a.e# rename to " + database + ".old#");
+    damage(database, "old#");
+    run("ann", "create external table a.e# (id int)");
+    assertThat(run("ann", "select id from a.e#")).isEqualTo("[]");
+    run("ann", "insert overwrite table a.e# values (2)");
+    try (Stream<Path> files = Files.list(directory.resolve(expand("server/warehouse/a.db/e#")))) {
+      assertThat(files.filter(file -> !file.getFileName().toString().startsWith(".")))
+          .singleElement(PATH)
+          .hasContent("1");
+    }
+  }
+
+  private static void damage(String database, String table) {
+    cluster.server.metastore().damage(database, expand(table));
+    cluster.server.storage().catalog().metastore().invalidateAll();
+  }
+
+  @Test
   void aTenantsDropSparesAnInnerTableOfAnotherTenant() {
     String inner = " (id int) location '$home/t#/inner'";
     run(
@@ -231,8 +283,8 @@ final class GuestTablesTest {
     assertThat(run("uma", "select * from b.j#")).isEqualTo("[[2]]");
 
     share("id int");
-    String forged = "alter table b.g# set tblproperties ('nyala.files.shared.by'='kept:/')";
-    assertThat(cluster.ask("admin", expand(forged)).error()).contains("nyala.files.shared.by");
+    String forged = "alter table b.g# set tblproperties ('nyala.files.kept'='/')";
+    assertThat(cluster.ask("admin", expand(forged)).error()).contains("nyala.files.kept");
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.nyala.storage.hdfs.DirectoryOwner.Kind;
 import io.nyala.storage.metastore.cache.MetastoreCatalog;
 import io.nyala.storage.metastore.event.IdentifiedTable;
 import io.nyala.storage.metastore.location.LocationIndex;
+import io.nyala.storage.metastore.location.OwnedPaths.Origin;
 import io.nyala.storage.metastore.location.Places;
 import io.nyala.storage.metastore.location.RemotePaths;
 import io.nyala.storage.metastore.location.TableLocation;
@@ -23,6 +24,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -180,7 +183,9 @@ public final class Homes implements TableFinder {
             ? outer.stream()
                 .noneMatch(other -> places.isOwnPlace(own.place(), other.name().database()))
             : isMarked && !hasOwner && !own.isDefault();
-    return needsUri && !own.isKept() && !places.isOwnPlace(own.place(), own.name().database())
+    return needsUri
+            && !places.isKept(own.place(), own.name())
+            && !places.isOwnPlace(own.place(), own.name().database())
         ? Optional.of(
             new Home.Uri(location, tenantDatabase, !hasOwner && !own.mark().homes().isEmpty()))
         : Optional.empty();
@@ -298,25 +303,34 @@ public final class Homes implements TableFinder {
   }
 
   @Override
-  public boolean mayHaveTables(String location) {
+  public boolean isTaken(
+      String location, TableName newcomer, boolean hasFiles, Predicate<Occupant> needsFiles) {
     boolean unused = index.awaitChanges();
-    return tables.aliasesOf(location).stream()
-        .anyMatch(directory -> !index.map().atOrInside(directory).isEmpty());
+    List<TableLocation> aliases = tables.aliasesOf(location);
+    if (!hasFiles && aliases.stream().allMatch(each -> index.map().atOrInside(each).isEmpty())) {
+      return false;
+    }
+    BooleanSupplier isUsed =
+        () ->
+            aliases.stream().anyMatch(this::hasHiddenOwner)
+                || occupantsOf(location, Optional.of(newcomer)).stream().anyMatch(needsFiles);
+    if (hasFiles && !isUsed.getAsBoolean()) {
+      neighbours.list(newcomer.database()); // Another engine may just have renamed a table.
+    }
+    return isUsed.getAsBoolean();
   }
 
-  @Override
-  public boolean hasTableOfOtherTenant(String location) {
-    return tables.aliasesOf(location).stream()
-        .flatMap(directory -> index.map().at(directory).stream())
+  /** Finds a table that is no guest, and that is unreadable or has moved to another tenant. */
+  private boolean hasHiddenOwner(TableLocation directory) {
+    return index.map().at(directory).stream()
         .filter(owner -> owner.kind() == Kind.TABLE)
-        .filter(owner -> places.isForeign(TableLocation.of(owner), owner.database()))
-        .flatMap(owner -> neighbours.loadNeighbour(owner.tableName(), false).stream())
-        .anyMatch(other -> !SharingMark.of(other.table().parameters()).isPresent());
-  }
-
-  @Override
-  public void findRenamedTables(String database) {
-    neighbours.list(database);
+        .filter(owner ->
+            index.map().pathsOf(owner.tableName()).stream()
+                .noneMatch(paths -> paths.origin() == Origin.GUEST))
+        .anyMatch(owner ->
+            neighbours.isUnreadable(owner.tableName())
+                || (places.isForeign(directory, owner)
+                    && index.map().at(directory).contains(owner)));
   }
 
   @Override
@@ -333,7 +347,7 @@ public final class Homes implements TableFinder {
     return tables.aliasesOf(location).stream()
         .flatMap(directory -> index.map().atOrInside(directory).stream())
         .filter(owner -> owner.kind() == Kind.SCHEMA_FILE)
-        .filter(owner -> !places.isForeign(TableLocation.of(owner), owner.database()))
+        .filter(owner -> !places.isForeign(TableLocation.of(owner), owner))
         .map(DirectoryOwner::tableName)
         .toList();
   }

@@ -89,22 +89,17 @@ final class Neighbours {
       TableLocation place = TableLocation.of(owner);
       TableName name = owner.tableName();
       boolean isAbove = !directory.holds(place);
-      boolean isForeign = places.isForeign(isAbove ? directory : place, owner.database());
-      if (isForeign && !isOwnDefault && owner.kind() == Kind.TABLE && isWanted.test(owner)) {
-        loadNeighbour(name, false)
-            .flatMap(table -> directoryOf(table, place, true))
-            .filter(TableDirectory::isKept)
-            .ifPresent(found::add);
-      }
+      TableLocation shared = isAbove ? directory : place;
       if (KINDS_WITH_ROWS.contains(owner.kind())
           && isWanted.test(owner)
-          && !isForeign
+          && !places.isForeign(shared, owner)
           && !(isAbove && !defaultTables.contains(name) && places.separates(place, directory))) {
         if (!isOwnDefault) {
           requireVisibleDatabase(name);
         }
-        // A table that cannot be read matters only if rules hide some of its data.
-        loadNeighbour(name, !isOwnDefault && hasRules(name))
+        // A table that cannot be read matters if rules hide some of its data, or if its files lie
+        // in another tenant's place, where the guests would need no rights on the URI.
+        loadNeighbour(name, !isOwnDefault && (places.isKept(shared, name) || hasRules(name)))
             .flatMap(table -> directoryOf(table, place, owner.kind() == Kind.TABLE))
             // Two nameservices can lead to the same files, but one of them can also be gone.
             .filter(table -> isInFileSystem(place, directory) || isProtected(table))
@@ -149,7 +144,12 @@ final class Neighbours {
     return loadNeighbour(name, hasRules(name));
   }
 
-  Optional<IdentifiedTable> loadNeighbour(TableName name, boolean isRequired) {
+  /** Returns whether the metastore has a table, but fails on it. */
+  boolean isUnreadable(TableName name) {
+    return loadNeighbour(name, false).isEmpty() && !tables.containsKey(name);
+  }
+
+  private Optional<IdentifiedTable> loadNeighbour(TableName name, boolean isRequired) {
     try {
       return load(name);
     } catch (NyalaException e) {

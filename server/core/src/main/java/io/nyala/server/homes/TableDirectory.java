@@ -34,13 +34,6 @@ record TableDirectory(
     return isRoot && mark.isForPartitions() ? SharingMark.NONE : mark;
   }
 
-  /** Returns whether the table has kept this directory when it left the tenant that holds it. */
-  boolean isKept() {
-    String value = table().parameters().getOrDefault(SharingMark.PARAMETER, "");
-    return value.startsWith(SharingMark.KEPT)
-        && place.isAtOrBelow(value.substring(SharingMark.KEPT.length()));
-  }
-
   /** Returns whether a statement has put this table on the files of the other one. */
   boolean cameAfter(TableDirectory other) {
     return TemporaryMetastore.isTemporary(name())

@@ -3,6 +3,7 @@ package io.nyala.server.homes;
 import io.nyala.spi.catalog.TableName;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Tells a statement which tables use a location that it names. */
 @FunctionalInterface
@@ -41,18 +42,15 @@ public interface TableFinder {
         .toList();
   }
 
-  /** Returns false if no table is known at or inside a location. Never waits for a load. */
-  default boolean mayHaveTables(String location) {
-    return true;
+  /**
+   * Returns whether another table uses the default directory of a new table.
+   *
+   * @param needsFiles accepts the occupants that the new table must avoid
+   */
+  default boolean isTaken(
+      String location, TableName newcomer, boolean hasFiles, Predicate<Occupant> needsFiles) {
+    return occupantsOf(location).stream().anyMatch(needsFiles);
   }
-
-  /** Returns whether a table that is no guest has left its tenant, but kept this directory. */
-  default boolean hasTableOfOtherTenant(String location) {
-    return false;
-  }
-
-  /** Makes later lookups find the tables of a database that another engine has just renamed. */
-  default void findRenamedTables(String database) {}
 
   /** Returns whether a location that was looked up overlaps a tenant other than a table's. */
   default boolean overlapsOtherTenant(String location, TableName table) {

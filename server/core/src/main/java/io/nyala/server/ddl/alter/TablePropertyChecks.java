@@ -30,6 +30,7 @@ public final class TablePropertyChecks {
           "table_type",
           TableMarks.CLAIM_PARAMETER,
           SharingMark.PARAMETER,
+          SharingMark.KEPT,
           BucketFileNames.BUCKETS_ALTERED_PARAMETER,
           Materialization.VIEW_AUTHOR_PARAMETER,
           Materialization.BUILD_PARAMETER);

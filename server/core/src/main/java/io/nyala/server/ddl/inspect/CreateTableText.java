@@ -44,6 +44,7 @@ public final class CreateTableText {
       Set.of(
           "EXTERNAL",
           SharingMark.PARAMETER,
+          SharingMark.KEPT,
           SharingMark.ON_PURPOSE,
           ColumnHistory.PROPERTY,
           "comment",

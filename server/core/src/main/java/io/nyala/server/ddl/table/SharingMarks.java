@@ -148,6 +148,7 @@ public final class SharingMarks {
   static NewTable withoutMark(NewTable table) {
     Map<String, String> parameters = new HashMap<>(table.parameters());
     parameters.remove(SharingMark.PARAMETER);
+    parameters.remove(SharingMark.KEPT);
     parameters.remove(ColumnHistory.PROPERTY); // Only an unrestricted user may confirm columns.
     return table.withParameters(parameters);
   }

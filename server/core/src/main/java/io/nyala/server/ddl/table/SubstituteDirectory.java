@@ -1,5 +1,6 @@
 package io.nyala.server.ddl.table;
 
+import io.nyala.server.homes.Occupant;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.TransactionalType;
@@ -8,9 +9,8 @@ import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.SharingMark;
 import io.nyala.storage.metastore.source.TemporaryMetastore;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Gives a new table a directory of its own if another table uses its default directory. A renamed
@@ -42,22 +42,13 @@ public final class SubstituteDirectory {
     }
     String usual = editor.defaultLocation(table.name());
     boolean hasFiles = context.pathFinder().find(usual, path -> true).isPresent();
-    if (!hasFiles && !context.overlappingTables().mayHaveTables(usual)) {
-      return table;
-    }
-    BooleanSupplier isUsed =
-        () ->
-            context.overlappingTables().occupantsOf(usual, Optional.of(table.name())).stream()
-                .anyMatch(other ->
-                    adoptsFiles
-                        ? other.isHome() && other.isAt(usual)
-                        : !other.isEnclosing() && (other.isHome() || hasFiles));
-    if (hasFiles && !isUsed.getAsBoolean()) {
-      context.overlappingTables().findRenamedTables(table.name().database());
-    }
+    Predicate<Occupant> needsFiles =
+        other ->
+            adoptsFiles
+                ? other.isHome() && other.isAt(usual)
+                : !other.isEnclosing() && (other.isHome() || hasFiles);
     boolean mustKeepFiles =
-        isUsed.getAsBoolean()
-            || context.overlappingTables().hasTableOfOtherTenant(usual)
+        context.overlappingTables().isTaken(usual, table.name(), hasFiles, needsFiles)
             || (table.external()
                 && isFilled
                 && context.hasVisibleFiles(usual)

@@ -206,7 +206,7 @@ record DeletionOwners(TablesByLocation tables, CatalogRouter router, LocationInd
                 .anyMatch(owner ->
                     !owner.table().isEmpty()
                         && isIgnored.test(owner)
-                        && tables.places().isStranger(alias, owner.database()));
+                        && tables.places().isStranger(alias, owner));
         Predicate<DirectoryOwner> yields = owner -> !isByGuest && isForeignGuest(owner, alias);
         owners.removeIf(yields.or(owner -> !tables.protects(owner, alias)));
         owners.addAll(writers.atOrInside(alias));
@@ -240,7 +240,7 @@ record DeletionOwners(TablesByLocation tables, CatalogRouter router, LocationInd
   private boolean isForeignGuest(DirectoryOwner owner, TableLocation directory) {
     TableLocation location = TableLocation.of(owner);
     return (owner.kind() == Kind.TABLE || owner.kind() == Kind.PARTITION)
-        && tables.places().isForeign(location, owner.database())
+        && tables.places().isForeign(location, owner)
         && !isNestedInTable(location)
         && (!directory.holds(location)
             || location.isPartitionOf(directory)
@@ -337,7 +337,7 @@ record DeletionOwners(TablesByLocation tables, CatalogRouter router, LocationInd
         .forEach((directory, owners) -> {
           TableLocation location = TableLocation.of(directory.toString());
           for (DirectoryOwner owner : owners) {
-            boolean counts = !tables.places().isStranger(location, owner.database());
+            boolean counts = !tables.places().isStranger(location, owner);
             boolean isIceberg = hasLayout(owner, Layout.ICEBERG);
             if (!owner.isAt(directory)) {
               continue;

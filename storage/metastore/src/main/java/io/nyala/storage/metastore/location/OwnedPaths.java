@@ -7,6 +7,7 @@ import io.nyala.storage.avro.schema.AvroTableSchema;
 import io.nyala.storage.hdfs.DirectoryOwner;
 import io.nyala.storage.hdfs.DirectoryOwner.Kind;
 import io.nyala.storage.metastore.model.PartitionDirectory;
+import io.nyala.storage.metastore.model.SharingMark;
 import io.nyala.storage.metastore.model.SparkDefinitions;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.PartitionNames;
@@ -36,7 +37,17 @@ public record OwnedPaths(
     Layout layout,
     List<String> partitionKeys,
     List<DirectoryOwner> owners,
-    String importsFile) {
+    String importsFile,
+    Origin origin) {
+  /** How a table has got its directory. The names are stored in the saved index. */
+  public enum Origin {
+    OWN,
+    /** It has kept the directory when it was renamed out of the tenant that holds it. */
+    KEPT,
+    /** A statement has put it on the files of others. */
+    GUEST
+  }
+
   /** How an object arranges its files. The names are stored in the saved index. */
   public enum Layout {
     PLAIN,
@@ -55,7 +66,7 @@ public record OwnedPaths(
 
   /** Returns the entry of an object that exists, but whose definition cannot be read. */
   static OwnedPaths none(TableName name) {
-    return new OwnedPaths(name, Layout.PLAIN, List.of(), List.of(), "");
+    return new OwnedPaths(name, Layout.PLAIN, List.of(), List.of(), "", Origin.OWN);
   }
 
   static OwnedPaths of(Database database) {
@@ -68,7 +79,8 @@ public record OwnedPaths(
             Kind.DATABASE,
             name,
             Stream.of(database.getLocationUri(), database.getManagedLocationUri())),
-        "");
+        "",
+        Origin.OWN);
   }
 
   public static OwnedPaths of(Table table) {
@@ -85,7 +97,19 @@ public record OwnedPaths(
             ? table.getPartitionKeys().stream().map(key -> key.getName().intern()).toList()
             : List.of(),
         List.copyOf(ownersOf(table, parameters)),
-        ImportedDirectories.mayHaveImports(parameters) ? parameters.get("metadata_location") : "");
+        ImportedDirectories.mayHaveImports(parameters) ? parameters.get("metadata_location") : "",
+        originOf(SparkDefinitions.location(table), parameters));
+  }
+
+  private static Origin originOf(String directory, Map<String, String> parameters) {
+    SharingMark mark = SharingMark.of(parameters);
+    if (mark.isPresent() && !mark.isForPartitions()) {
+      return Origin.GUEST;
+    }
+    return isPath(directory)
+            && TableLocation.of(directory).path().equals(parameters.get(SharingMark.KEPT))
+        ? Origin.KEPT
+        : Origin.OWN;
   }
 
   static TableName nameOf(Table table) {

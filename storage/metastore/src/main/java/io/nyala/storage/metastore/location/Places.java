@@ -134,9 +134,25 @@ public record Places(
     return isOfTenant(location) && !isOwnPlace(location, database);
   }
 
-  /** Like {@link #isStranger}, but only for a database that belongs to a tenant itself. */
-  public boolean isForeign(TableLocation location, String database) {
-    return !tenantOf(database).isEmpty() && isStranger(location, database);
+  /**
+   * Like {@link #isStranger(TableLocation, String)}, but not in a {@linkplain #isKept kept} one.
+   */
+  public boolean isStranger(TableLocation location, DirectoryOwner owner) {
+    return isStranger(location, owner.database()) && !isKept(location, owner.tableName());
+  }
+
+  /** Returns whether an owner is a stranger at a location, and belongs to a tenant itself. */
+  public boolean isForeign(TableLocation location, DirectoryOwner owner) {
+    return !tenantOf(owner.database()).isEmpty() && isStranger(location, owner);
+  }
+
+  /** Returns whether a location lies in the directory that a table kept when it left a tenant. */
+  public boolean isKept(TableLocation location, TableName table) {
+    return map.pathsOf(table)
+        .filter(paths -> paths.origin() == OwnedPaths.Origin.KEPT)
+        .flatMap(OwnedPaths::directory)
+        .filter(own -> TableLocation.of(own).holds(location))
+        .isPresent();
   }
 
   /** Returns whether a place begins at an enclosing directory, or between it and a location. */

@@ -97,7 +97,7 @@ public final class TablesByLocation {
     return confirmedTablesAround(
         location,
         (owner, directory) ->
-            !isAboveHome(owner, directory) && !places.isStranger(directory, owner.database()));
+            !isAboveHome(owner, directory) && !places.isStranger(directory, owner));
   }
 
   /** Returns whether a directory overlaps that of another table. */
@@ -155,10 +155,9 @@ public final class TablesByLocation {
     TableLocation named = TableLocation.of(owner);
     Optional<TableLocation> own =
         map.pathsOf(owner.tableName()).flatMap(OwnedPaths::directory).map(TableLocation::of);
-    if (places.isStranger(directory.holds(named) ? named : directory, owner.database())) {
+    if (places.isStranger(directory.holds(named) ? named : directory, owner)) {
       // The table's own directory may lie in the tenant's area.
-      return own.filter(each -> each.holds(named) && places.isStranger(each, owner.database()))
-          .isPresent();
+      return own.filter(each -> each.holds(named) && places.isStranger(each, owner)).isPresent();
     }
     Optional<TableLocation> home = places.homeOf(directory);
     return home.isEmpty()
@@ -291,7 +290,7 @@ public final class TablesByLocation {
                 !directory.holds(TableLocation.of(owner))
                     && !isAboveHome(owner, directory)
                     && !places.separates(TableLocation.of(owner), directory)
-                    && !places.isStranger(directory, owner.database()))
+                    && !places.isStranger(directory, owner))
         .stream()
         .anyMatch(other -> !other.equals(table));
   }
@@ -332,9 +331,7 @@ public final class TablesByLocation {
         .filter(own -> places.homeOf(own).equals(Optional.of(own)))
         .filter(own -> places.isOwnPlace(own, entry.getDbName()))
         .filter(own -> places.isStranger(own, name.database()))
-        .filter(own -> !SharingMark.of(entry.getParameters()).isPresent())
-        .ifPresent(
-            own -> entry.putToParameters(SharingMark.PARAMETER, SharingMark.KEPT + own.path()));
+        .ifPresent(own -> entry.putToParameters(SharingMark.KEPT, own.path()));
     entry.setDbName(name.database());
     entry.setTableName(name.table());
   }

@@ -32,11 +32,8 @@ public record SharingMark(
    */
   public static final String ON_PURPOSE = "nyala.files.shared";
 
-  /**
-   * Begins a value of the parameter that is no mark. It ends with the directory that the table has
-   * kept when it was renamed out of its tenant.
-   */
-  public static final String KEPT = "kept:";
+  /** The table parameter with the path that a table kept when it was renamed out of its tenant. */
+  public static final String KEPT = "nyala.files.kept";
 
   public static final SharingMark NONE = new SharingMark(true, true, List.of(), List.of(), "");
 
