@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -210,6 +211,35 @@ final class GuestTablesTest {
     assertDenied("ann", "shares data with another table", "insert into a.g# values (2)");
     run("bob", "create mask on table b.e# (id) to user ann using mask_null");
     assertDenied("ann", "row filter, mask or denial", "select id from a.g#");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"kept, false", "kept, true", "shared.by, false", "shared.by, true"})
+  void noPropertyOfAnIcebergTableOutlastsARevokedRight(String key, boolean isConverted) {
+    String location = " '$area/landing/i#' ";
+    String value = key.equals("kept") ? directory + "/area/landing/i#" : "1,/:admin";
+    String forging = "create table b.i# (id int) stored by iceberg location" + location;
+    run("admin", "grant all on uri" + location + "to user bob");
+    if (isConverted) {
+      run("bob", "create external table b.i# (id int) stored as parquet location" + location);
+      forging = "alter table b.i# convert to iceberg ";
+    }
+    forging += "tblproperties ('nyala.files." + key + "'='" + value + "')";
+    String refusal = cluster.ask("bob", expand(forging)).error();
+    run("admin", "revoke all on uri" + location + "from user bob");
+    assertThat(cluster.ask("bob", expand("select * from b.i#")).error()).isNotEmpty();
+    assertThat(refusal).contains("nyala.files." + key);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"alter table b.i# set owner user admin", "insert into b.i# values (1)"})
+  void anIcebergTableInAnotherTenantEndsWithTheRightOnItsUri(String change) {
+    String location = " '$area/landing/i#' ";
+    run("admin", "grant all on uri" + location + "to user bob");
+    run("bob", "create table b.i# (id int) stored by iceberg location" + location, change);
+    run("admin", "revoke all on uri" + location + "from user bob");
+    assertDenied("bob", "another tenant", "select * from b.i#");
+    assertDenied("bob", "[UPDATE]", "insert into b.i# values (2)");
   }
 
   @Test

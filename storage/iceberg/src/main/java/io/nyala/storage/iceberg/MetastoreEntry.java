@@ -8,6 +8,7 @@ import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.NewTable;
+import io.nyala.storage.metastore.model.SharingMark;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
 import java.util.HashMap;
@@ -81,6 +82,8 @@ public final class MetastoreEntry {
           "numrows",
           "rawdatasize",
           "totalsize",
+          SharingMark.PARAMETER,
+          SharingMark.KEPT,
           "last_modified_by",
           "last_modified_time",
           "transient_lastddltime");
@@ -189,14 +192,13 @@ public final class MetastoreEntry {
       }
     }
     next.properties()
-        .forEach(
-            (name, value) -> {
-              if (!value.equals(before.get(name))
-                  && !isMetastoreOnlyParameter(name)
-                  && !name.equals(IcebergProperties.WRITE_MARKS_PROPERTY)) {
-                putOrRemove(parameters, toMetastoreParameterName(name), value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (!value.equals(before.get(name))
+              && !isMetastoreOnlyParameter(name)
+              && !name.equals(IcebergProperties.WRITE_MARKS_PROPERTY)) {
+            putOrRemove(parameters, toMetastoreParameterName(name), value);
+          }
+        });
   }
 
   private static void putSnapshotParameters(
@@ -248,11 +250,10 @@ public final class MetastoreEntry {
    */
   static List<Column> toMetastoreColumns(TableMetadata metadata) {
     return IcebergTypes.columns(metadata.schema()).stream()
-        .map(
-            column ->
-                column.type() instanceof DataType.UnsupportedType
-                    ? new Column(column.name(), DataType.STRING, column.comment())
-                    : column)
+        .map(column ->
+            column.type() instanceof DataType.UnsupportedType
+                ? new Column(column.name(), DataType.STRING, column.comment())
+                : column)
         .toList();
   }
 }
