@@ -214,6 +214,24 @@ final class GuestTablesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "create mask on table a.g# (id) to public using mask_null",
+        "alter table a.g# set tblproperties ('nyala.files.shared'='false')"
+      })
+  void aGuestDoesNotRestrictAMovedTable(String restriction) {
+    run("ann", "create external table a.e# (id int)", "insert into a.e# values (1)");
+    run(
+        "admin",
+        "alter table a.e# rename to b.e#",
+        "create external table a.g# (id int) location '$home/e#'");
+    run("bob", "grant select on table b.e# to user ann");
+    run("ann", restriction);
+    run("bob", "insert overwrite table b.e# values (2)");
+    assertThat(run("uma", "select id from b.e#")).isEqualTo("[[2]]");
+  }
+
+  @ParameterizedTest
   @CsvSource({"kept, false", "kept, true", "shared.by, false", "shared.by, true"})
   void noPropertyOfAnIcebergTableOutlastsARevokedRight(String key, boolean isConverted) {
     String location = " '$area/landing/i#' ";
@@ -240,6 +258,18 @@ final class GuestTablesTest {
     run("admin", "revoke all on uri" + location + "from user bob");
     assertDenied("bob", "another tenant", "select * from b.i#");
     assertDenied("bob", "[UPDATE]", "insert into b.i# values (2)");
+  }
+
+  @Test
+  void aPropertyOfAGuestDoesNotStopTheOverwritesOfItsHome() {
+    String location = " '$area/open#' ";
+    run("admin", "grant all on uri" + location + "to user ann");
+    run("ann", "create external table a.e# (id int) location" + location);
+    run("ann", "insert into a.e# values (1)", "grant select on table a.e# to user bob");
+    run("admin", "create external table b.g# (id int) location" + location);
+    run("bob", "alter table b.g# set tblproperties ('nyala.files.shared'='false')");
+    run("ann", "insert overwrite table a.e# values (2)");
+    assertThat(run("ann", "select id from a.e#")).isEqualTo("[[2]]");
   }
 
   @Test

@@ -199,7 +199,8 @@ public final class Homes implements TableFinder {
     TableLocation shared = own.place().holds(other.place()) ? other.place() : own.place();
     boolean hasPlace =
         places.isOwnPlace(shared, other.name().database())
-            && !places.isOwnPlace(shared, own.name().database());
+            && !places.isOwnPlace(shared, own.name().database())
+            && !places.isKept(shared, own.name());
     Optional<Home> owner =
         Optional.of(new Home.OwningTable(other.table(), hasPlace || other.isDefault()));
     Optional<Home> peer = Optional.of(new Home.Peer(other.table(), true));

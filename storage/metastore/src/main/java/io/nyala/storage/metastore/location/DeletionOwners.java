@@ -387,7 +387,10 @@ record DeletionOwners(TablesByLocation tables, CatalogRouter router, LocationInd
 
   private boolean hasInherited(Table heir, Table first) {
     int order = BY_CREATION.compare(heir, first);
-    if (intentOf(heir).equals("false")) {
+    // Users can set the property, so it must not restrict the table of another tenant.
+    Places places = tables.places();
+    if (intentOf(heir).equals("false")
+        && places.tenantOf(heir.getDbName()).equals(places.tenantOf(first.getDbName()))) {
       return order >= 0;
     }
     OwnedPaths paths = OwnedPaths.of(heir);
