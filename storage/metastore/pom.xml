@@ -14,6 +14,6 @@
     <dependency><groupId>org.apache.hive</groupId><artifactId>hive-standalone-metastore-common</artifactId></dependency>
     <dependency><groupId>org.apache.thrift</groupId><artifactId>libthrift</artifactId></dependency>
     <dependency><groupId>org.apache.thrift</groupId><artifactId>libfb303</artifactId></dependency>
-    <dependency><groupId>org.apache.datasketches</groupId><artifactId>datasketches-java</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.datasketches</groupId><artifactId>datasketches-java</artifactId></dependency>
   </dependencies>
 </project>

@@ -16,7 +16,6 @@ import io.nyala.storage.metastore.statistics.PlannerStatistics;
 import io.nyala.storage.statistics.ColumnSummary;
 import io.nyala.storage.statistics.HiveColumnStatistics;
 import io.nyala.storage.statistics.PerPartitionStatisticsGatherer;
-import io.nyala.storage.statistics.QuantileSketch;
 import io.trino.tpcds.Results;
 import io.trino.tpcds.Session;
 import io.trino.tpcds.Table;
@@ -37,6 +36,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.datasketches.kll.KllSketch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,7 +162,7 @@ final class TpcdsRows {
     List<Column> columns = lab.catalog().get(table).columns();
     PerPartitionStatisticsGatherer gatherers =
         new PerPartitionStatisticsGatherer(
-            columns, new StatisticsSpec(true, QuantileSketch.DEFAULT_K, true), Long.MAX_VALUE);
+            columns, new StatisticsSpec(true, KllSketch.DEFAULT_K, true), Long.MAX_VALUE);
     for (VectorBatch batch : batches) {
       ColumnView[] values = new ColumnView[columns.size()];
       for (int i = 0; i < values.length; i++) {

@@ -100,13 +100,13 @@ final class AllColumnsGatherer {
    */
   List<ByteString> thetaSketches() {
     return thetaGatherers.stream()
-        .map(gatherer -> new ByteString(gatherer.sketch().encode()))
+        .map(gatherer -> new ByteString(gatherer.encode()))
         .toList();
   }
 
   /** Returns the heap size of the gatherers, in bytes. */
   long retainedBytes() {
-    long bytes = thetaGatherers.size() * ThetaSketch.RETAINED_BYTES;
+    long bytes = thetaGatherers.size() * ThetaSketchGatherer.RETAINED_BYTES;
     for (ColumnGatherer gatherer : gatherers) {
       bytes += gatherer == null ? 0 : gatherer.retainedBytes();
     }

@@ -4,6 +4,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.vector.FlatVector;
+import org.apache.datasketches.kll.KllFloatsSketch;
 import org.apache.hive.common.util.Murmur3;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ abstract class ColumnGatherer {
   private static final long FIXED_HEAP_BYTES = 160 + (8L << RECENT_VALUES_INDEX_BITS);
 
   final DistinctSketch distinctSketch = new DistinctSketch();
-  final @Nullable QuantileSketch histogram;
+  final @Nullable KllFloatsSketch histogram;
 
   /**
    * A small cache of the values that were recently added to {@link #distinctSketch}. The hash of a
@@ -35,12 +36,12 @@ abstract class ColumnGatherer {
   /**
    * Creates a gatherer.
    *
-   * @param histogramSketchAccuracy the parameter k of the {@link QuantileSketch} (a larger k is
+   * @param histogramSketchAccuracy the parameter k of the {@link KllFloatsSketch} (a larger k is
    *     more accurate and takes more memory), or 0 for no histogram
    */
   ColumnGatherer(int histogramSketchAccuracy) {
     this.histogram =
-        histogramSketchAccuracy == 0 ? null : new QuantileSketch(histogramSketchAccuracy);
+        histogramSketchAccuracy == 0 ? null : KllFloatsSketch.newHeapInstance(histogramSketchAccuracy);
   }
 
   /** Creates the gatherer for a type. Returns null if Hive keeps no statistics for the type. */
@@ -168,6 +169,6 @@ abstract class ColumnGatherer {
   long retainedBytes() {
     return FIXED_HEAP_BYTES
         + distinctSketch.retainedBytes()
-        + (histogram == null ? 0 : histogram.retainedBytes());
+        + (histogram == null ? 0 : (long) Float.BYTES * (histogram.getK() + histogram.getNumRetained()));
   }
 }

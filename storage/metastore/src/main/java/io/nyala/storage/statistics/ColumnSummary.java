@@ -5,6 +5,9 @@ import io.nyala.spi.type.TimestampValue;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.apache.datasketches.kll.KllFloatsSketch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +33,7 @@ public record ColumnSummary(
     long nullCount,
     long distinctCount,
     @Nullable DistinctSketch distinctSketch,
-    @Nullable QuantileSketch histogram,
+    @Nullable KllFloatsSketch histogram,
     @Nullable Object low,
     @Nullable Object high,
     double averageLength,
@@ -77,14 +80,14 @@ public record ColumnSummary(
     if (rowCount == 0 || other.rowCount == 0) {
       return rowCount == 0 ? other : this;
     }
-    DistinctSketch mergedSketch = mergeSketches(other);
+    DistinctSketch mergedSketch = mergeSketches(other, ColumnSummary::distinctSketch, DistinctSketch::merge);
     boolean areBoundsKnown = !hasUnknownBounds() && !other.hasUnknownBounds();
     return new ColumnSummary(
         rowCount + other.rowCount,
         nullCount + other.nullCount,
         mergedSketch != null ? mergedSketch.estimate() : estimateMergedDistinct(other),
         mergedSketch,
-        mergeHistograms(other),
+        mergeSketches(other, ColumnSummary::histogram, ColumnSummary::mergeHistograms),
         areBoundsKnown ? minOrMax(low, other.low, -1) : null,
         areBoundsKnown ? minOrMax(high, other.high, 1) : null,
         (averageLength * rowCount + other.averageLength * other.rowCount)
@@ -130,28 +133,18 @@ public record ColumnSummary(
         : value instanceof TimestampValue time ? time.seconds() : Double.NaN;
   }
 
-  private @Nullable DistinctSketch mergeSketches(ColumnSummary other) {
-    if (distinctSketch != null && other.distinctSketch != null) {
-      return distinctSketch.merge(other.distinctSketch);
-    }
-    if (nullCount == rowCount) {
-      return other.distinctSketch;
-    }
-    return other.nullCount == other.rowCount ? distinctSketch : null;
-  }
-
   /**
-   * Merges the histograms. Returns null if one summary has non-NULL values but no histogram,
-   * because the merged histogram would then cover only some of the rows.
-   */
-  private @Nullable QuantileSketch mergeHistograms(ColumnSummary other) {
-    if (histogram == null || other.histogram == null) {
-      return nullCount == rowCount
-          ? other.histogram
-          : other.nullCount == other.rowCount ? histogram : null;
-    }
-    return histogram.merge(other.histogram);
-  }
+ * Merges one kind of sketch. Returns null if one summary has non-NULL values but no sketch, because the merged sketch would then cover only some of the rows.
+ */
+ private <S> @Nullable S mergeSketches(ColumnSummary other, Function<ColumnSummary, @Nullable S> sketchOf, BiFunction<S, S, @Nullable S> merge) {
+ S own = sketchOf.apply(this); S others = sketchOf.apply(other);
+ if (own != null && others != null) { return merge.apply(own, others); }
+ return nullCount == rowCount ? others : other.nullCount == other.rowCount ? own : null; }
+
+  private static @Nullable KllFloatsSketch mergeHistograms(KllFloatsSketch first, KllFloatsSketch second) {
+ if (first.getK() != second.getK()) { return null; }
+ KllFloatsSketch merged = KllFloatsSketch.newHeapInstance(first.getK());
+ merged.merge(first); merged.merge(second); return merged; }
 
   /**
    * Returns the smaller value if {@code sign} is -1, and the larger value if it is 1. Ignores a

@@ -6,6 +6,7 @@ import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LongVector;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import org.apache.datasketches.kll.KllFloatsSketch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,10 +65,10 @@ final class DecimalGatherer extends ColumnGatherer {
     for (long value : withFewerRepeats(values, positions, count, smallest, largest)) {
       addDistinctDouble(nearestDouble(value >> 63, value));
     }
-    QuantileSketch quantiles = histogram;
+    KllFloatsSketch quantiles = histogram;
     for (int i = 0; quantiles != null && i < count; i++) {
       long value = values[positions[i]];
-      quantiles.add((float) nearestDouble(value >> 63, value));
+      quantiles.update((float) nearestDouble(value >> 63, value));
     }
     if (count > 0) {
       updateMinAndMax(smallest >> 63, smallest);
@@ -77,9 +78,9 @@ final class DecimalGatherer extends ColumnGatherer {
 
   private void addToSketches(double value) {
     addDistinctDouble(value);
-    QuantileSketch quantiles = histogram;
+    KllFloatsSketch quantiles = histogram;
     if (quantiles != null) {
-      quantiles.add((float) value);
+      quantiles.update((float) value);
     }
   }
 

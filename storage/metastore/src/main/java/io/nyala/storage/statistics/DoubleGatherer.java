@@ -2,6 +2,7 @@ package io.nyala.storage.statistics;
 
 import io.nyala.spi.vector.DoubleVector;
 import io.nyala.spi.vector.FlatVector;
+import org.apache.datasketches.kll.KllFloatsSketch;
 
 /** Gathers statistics of floating-point numbers. */
 final class DoubleGatherer extends ColumnGatherer {
@@ -16,7 +17,7 @@ final class DoubleGatherer extends ColumnGatherer {
   @Override
   void gather(FlatVector vector, int[] positions, int count) {
     double[] values = ((DoubleVector) vector).values();
-    QuantileSketch quantiles = histogram;
+    KllFloatsSketch quantiles = histogram;
     for (int i = 0; i < count; i++) {
       double value = values[positions[i]];
       addDistinctDouble(value);
@@ -27,7 +28,7 @@ final class DoubleGatherer extends ColumnGatherer {
         maximum = value;
       }
       if (quantiles != null) {
-        quantiles.add((float) value);
+        quantiles.update((float) value);
       }
     }
   }

@@ -7,6 +7,7 @@ import io.nyala.spi.expression.ByteString;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.type.TypeKind;
+import java.lang.foreign.MemorySegment;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.apache.datasketches.kll.KllFloatsSketch;
 import org.apache.hadoop.hive.metastore.api.AggrStats;
 import org.apache.hadoop.hive.metastore.api.BinaryColumnStatsData;
 import org.apache.hadoop.hive.metastore.api.BooleanColumnStatsData;
@@ -195,19 +197,7 @@ public final class HiveColumnStatistics {
             && rows > 0) { // Older releases of Impala count only the NULLs.
           yield new ColumnSummary(rows, stats.getNumNulls(), 2, null, null, null, null, 0, 0, -1);
         }
-        long distinct = (stats.getNumTrues() > 0 ? 1L : 0L) + (stats.getNumFalses() > 0 ? 1L : 0L);
-        long totalRows = stats.getNumTrues() + stats.getNumFalses() + stats.getNumNulls();
-        yield new ColumnSummary(
-            totalRows,
-            stats.getNumNulls(),
-            distinct,
-            null,
-            null,
-            null,
-            null,
-            0,
-            0,
-            stats.getNumTrues());
+        yield ColumnSummary.ofBooleans(stats.getNumTrues(), stats.getNumFalses(), stats.getNumNulls());
       }
     };
   }
@@ -228,7 +218,7 @@ public final class HiveColumnStatistics {
         nulls,
         distinct,
         DistinctSketchCodec.decode((byte[]) get(stats, _Fields.BIT_VECTORS)),
-        QuantileSketch.decode((byte[]) get(stats, _Fields.HISTOGRAM)),
+        decodeHistogram((byte[]) get(stats, _Fields.HISTOGRAM)),
         fromHiveBound(get(stats, _Fields.LOW_VALUE)),
         fromHiveBound(get(stats, _Fields.HIGH_VALUE)),
         0,
@@ -236,7 +226,18 @@ public final class HiveColumnStatistics {
         0);
   }
 
-  /** The structs for numbers, dates and timestamps all have the fields of the one for integers. */
+  /** Returns null unless the bytes are a KLL sketch whose items account for all of its values. */
+ static @Nullable KllFloatsSketch decodeHistogram(byte @Nullable [] bytes) {
+ if (bytes == null) { return null; }
+ try {
+ KllFloatsSketch sketch = KllFloatsSketch.heapify(MemorySegment.ofArray(bytes));
+ long weight = 0;
+ for (var items = sketch.iterator(); items.next(); ) { weight += items.getWeight(); }
+ return weight == sketch.getN() ? sketch : null;
+ } catch (RuntimeException e) { return null; // The library has no single exception for damaged bytes.
+ } }
+
+ /** The structs for numbers, dates and timestamps all have the fields of the one for integers. */
   private static <F extends TFieldIdEnum> @Nullable Object get(TBase<?, F> stats, _Fields like) {
     F field = stats.fieldForId(like.getThriftFieldId());
     return stats.isSet(field) ? stats.getFieldValue(field) : null;
@@ -335,9 +336,9 @@ public final class HiveColumnStatistics {
       set(fields, _Fields.HIGH_VALUE, toHive.apply(boundType.cast(summary.high())));
     }
     set(fields, _Fields.BIT_VECTORS, encodeDistinctSketch(summary));
-    QuantileSketch histogram = summary.histogram();
-    if (histogram != null && histogram.valueCount() > 0) {
-      set(fields, _Fields.HISTOGRAM, histogram.encode());
+    KllFloatsSketch histogram = summary.histogram();
+    if (histogram != null && !histogram.isEmpty()) {
+      set(fields, _Fields.HISTOGRAM, histogram.toByteArray());
     }
     return stats;
   }

@@ -4,6 +4,7 @@ import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.TimestampVector;
 import java.util.function.LongFunction;
+import org.apache.datasketches.kll.KllFloatsSketch;
 
 /** Gathers statistics of integers, of dates in days, and of timestamps in whole seconds. */
 final class LongGatherer extends ColumnGatherer {
@@ -43,10 +44,10 @@ final class LongGatherer extends ColumnGatherer {
     }
     minimum = Math.min(minimum, smallest);
     maximum = Math.max(maximum, largest);
-    QuantileSketch quantiles = histogram;
+    KllFloatsSketch quantiles = histogram;
     if (quantiles != null) {
       for (int i = 0; i < count; i++) {
-        quantiles.add((float) (values[positions[i]] * histogramMultiplier));
+        quantiles.update((float) (values[positions[i]] * histogramMultiplier));
       }
     }
   }

@@ -8,25 +8,28 @@ import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.TimestampVector;
 import java.nio.ByteBuffer;
+import org.apache.datasketches.theta.UpdatableThetaSketch;
 
 /**
- * Adds the values of one column to a {@link ThetaSketch}, which estimates the number of distinct
+ * Adds the values of one column to a theta sketch, which estimates the number of distinct
  * values. Each value is added in the "binary single-value serialization" of Iceberg's
  * specification. Puffin, Iceberg's file format for statistics, requires this serialization. Not
  * thread-safe.
  */
 final class ThetaSketchGatherer {
+  /** The hash table has up to 8,192 slots, and is copied when it is thinned out. */
+  static final long RETAINED_BYTES = 2L * 8_192 * Long.BYTES;
+
   private final DataType type;
-  private final ThetaSketch sketch = new ThetaSketch();
+  private final UpdatableThetaSketch sketch = UpdatableThetaSketch.builder().build();
   private final ByteBuffer scratch = ByteBuffer.allocate(2 * Long.BYTES);
 
   ThetaSketchGatherer(DataType type) {
     this.type = type;
   }
 
-  ThetaSketch sketch() {
-    return sketch;
-  }
+  byte[] encode() {
+ return sketch.compact().toByteArray(); }
 
   /** Adds the values at the first {@code count} positions. The values must not be NULL. */
   void add(FlatVector values, int[] positions, int count) {
@@ -51,7 +54,7 @@ final class ThetaSketchGatherer {
       case DECIMAL -> addDecimal(values, position);
       case STRING, BINARY -> {
         BytesVector bytes = (BytesVector) values;
-        sketch.add(bytes.data(), bytes.starts()[position], bytes.lengths()[position]);
+        sketch.update(ByteBuffer.wrap(bytes.data(), bytes.starts()[position], bytes.lengths()[position]));
       }
       default ->
           throw new IllegalArgumentException(
@@ -62,7 +65,7 @@ final class ThetaSketchGatherer {
   }
 
   private void addLittleEndian(long value, int length) {
-    sketch.add(scratch.putLong(0, Long.reverseBytes(value)).array(), 0, length);
+    sketch.update(scratch.putLong(0, Long.reverseBytes(value)).slice(0, length));
   }
 
   /**
@@ -93,6 +96,6 @@ final class ThetaSketchGatherer {
     while (start < bytes.length - 1 && bytes[start] == bytes[start + 1] >> (Byte.SIZE - 1)) {
       start++;
     }
-    sketch.add(bytes, start, bytes.length - start);
+    sketch.update(scratch.slice(start, bytes.length - start));
   }
 }

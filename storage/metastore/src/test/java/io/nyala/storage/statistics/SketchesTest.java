@@ -3,10 +3,11 @@ package io.nyala.storage.statistics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.Decimal128Vector;
+import io.nyala.storage.metastore.statistics.PlannerStatistics;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.foreign.MemorySegment;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Arrays;
@@ -90,65 +91,45 @@ class SketchesTest {
     assertThat(DistinctSketchCodec.decode(new byte[] {'H', 'L', 'L', (byte) 0xa4, 1, 2})).isNull();
   }
 
-  @Test
-  void findsQuantiles() {
-    QuantileSketch sketch = new QuantileSketch(QuantileSketch.DEFAULT_K);
-    for (int i = 0; i < 200_000; i++) {
-      sketch.add((i * 7_919) % 200_000);
-    }
-    double[] quarters = sketch.bucketBoundaries(4);
-    for (int i = 0; i <= 4; i++) {
-      assertThat(quarters[i]).isCloseTo(i * 50_000, within(4_000.0));
-    }
-    assertThat(quarters[0]).isZero();
-    assertThat(quarters[4]).isEqualTo(199_999);
-  }
+  
 
   @Test
   void histogramsAreThoseOfHive() throws IOException {
-    QuantileSketch hive =
-        Objects.requireNonNull(QuantileSketch.decode(resource("hive-histogram-10000.bin")));
-    assertThat(hive.valueCount()).isEqualTo(10_000);
-    assertThat(hive.bucketBoundaries(2)[1]).isCloseTo(5_000, within(200.0));
-    QuantileSketch more = new QuantileSketch(QuantileSketch.DEFAULT_K);
-    for (int i = -10_000; i < 0; i++) {
-      more.add(i);
-    }
-    QuantileSketch merged = Objects.requireNonNull(hive.merge(more));
-    assertThat(merged.valueCount()).isEqualTo(20_000);
-    assertThat(merged.bucketBoundaries(2)[1]).isCloseTo(0, within(400.0));
-    byte[] bytes = merged.encode();
-    assertThat(Objects.requireNonNull(QuantileSketch.decode(bytes)).encode()).isEqualTo(bytes);
-  }
+ byte[] stored = resource("hive-histogram-10000.bin");
+ KllFloatsSketch hive = Objects.requireNonNull(HiveColumnStatistics.decodeHistogram(stored));
+ assertThat(hive.toByteArray()).isEqualTo(stored);
+ assertThat(fractionBelow(summaryOf(hive), 5_000)).isCloseTo(0.5, within(0.02));
+ KllFloatsSketch more = KllFloatsSketch.newHeapInstance();
+ for (int i = -10_000; i < 0; i++) { more.update(i); }
+ ColumnSummary merged = summaryOf(hive).merge(summaryOf(more));
+ assertThat(fractionBelow(merged, -10_001)).isZero();
+ // The library cannot be seeded. The margin is many times its error.
+ assertThat(fractionBelow(merged, 0)).isCloseTo(0.5, within(0.1));
+ assertThat(hive.getN()).isEqualTo(10_000);
+ }
 
-  @Test
-  void dataSketchesFindsTheSameQuantiles() {
-    QuantileSketch sketch = new QuantileSketch(QuantileSketch.DEFAULT_K);
-    Random random = new Random(7);
-    for (int i = 1; i <= 50_000; i++) {
-      sketch.add(random.nextFloat());
-      if (i % 5_000 == 0) {
-        KllFloatsSketch read = KllFloatsSketch.heapify(MemorySegment.ofArray(sketch.encode()));
-        double[] quarters = sketch.bucketBoundaries(4);
-        for (int quarter = 1; quarter < 4; quarter++) {
-          assertThat((double) read.getQuantile(quarter / 4.0)).isEqualTo(quarters[quarter]);
-        }
-      }
-    }
-  }
+ @Test
+ void damagedHistogramsAreIgnoredOrUsable() throws IOException {
+ byte[] stored = resource("hive-histogram-10000.bin");
+ for (int length = 0; length < stored.length; length++) {
+ assertThat(HiveColumnStatistics.decodeHistogram(Arrays.copyOf(stored, length))).isNull(); }
+ // These bytes hold the header, the offsets of the levels and the first items.
+ for (int i = 0; i < 64 * 256; i++) {
+ byte[] damaged = stored.clone();
+ damaged[i / 256] = (byte) i;
+ KllFloatsSketch read = HiveColumnStatistics.decodeHistogram(damaged);
+ if (read != null && !read.isEmpty()) {
+ assertThat(fractionBelow(summaryOf(read).merge(summaryOf(read)), 5_000)).isBetween(0.0, 1.0); } } }
 
-  @Test
-  void keepsFewNumbersAsTheyAre() {
-    for (int count = 0; count < 4; count++) {
-      QuantileSketch sketch = new QuantileSketch(QuantileSketch.DEFAULT_K);
-      for (int i = 0; i < count; i++) {
-        sketch.add(-i);
-      }
-      QuantileSketch read = Objects.requireNonNull(QuantileSketch.decode(sketch.encode()));
-      assertThat(read.bucketBoundaries(2)).isEqualTo(sketch.bucketBoundaries(2));
-      assertThat(read.valueCount()).isEqualTo(count);
-    }
-  }
+ private static ColumnSummary summaryOf(KllFloatsSketch histogram) {
+ return new ColumnSummary(histogram.getN(), 0, 1, null, histogram, null, null, 0, 0, 0); }
+
+ private static double fractionBelow(ColumnSummary summary, double value) {
+ return PlannerStatistics.of(DataType.INT, summary, -1).histogram().orElseThrow().fractionBelow(value, false); }
+
+  
+
+  
 
   @Test
   void hashesBytesAsHiveDoes() {

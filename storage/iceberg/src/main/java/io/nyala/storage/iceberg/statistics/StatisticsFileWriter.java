@@ -8,9 +8,9 @@ import io.nyala.storage.iceberg.IcebergCatalog;
 import io.nyala.storage.iceberg.IcebergSnapshot;
 import io.nyala.storage.statistics.ColumnSummary;
 import io.nyala.storage.statistics.HiveColumnStatistics;
-import io.nyala.storage.statistics.ThetaSketch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import org.apache.datasketches.theta.ThetaSetOperation;
+import org.apache.datasketches.theta.ThetaSketch;
+import org.apache.datasketches.theta.ThetaUnion;
 import org.apache.iceberg.GenericBlobMetadata;
 import org.apache.iceberg.GenericStatisticsFile;
 import org.apache.iceberg.HasTableOperations;
@@ -41,6 +44,9 @@ import org.apache.iceberg.util.Pair;
 public final class StatisticsFileWriter {
   private static final String THETA_SKETCH_BLOB_TYPE =
       StandardBlobTypes.APACHE_DATASKETCHES_THETA_V1;
+
+/** Holds all hashes of one task, so that merging keeps a count exact. */
+private static final int MAX_HASHES = 8_192;
 
   /**
    * Size limit for a sketch that is copied from the snapshot's existing statistics file; larger
@@ -68,17 +74,18 @@ public final class StatisticsFileWriter {
           .forEach((column, summary) -> summaries.merge(column, summary, ColumnSummary::merge));
     }
     for (int i = 0; i < columns.size(); i++) {
-      ThetaSketch sketch = new ThetaSketch();
+      ThetaUnion union = ThetaSetOperation.builder().setNominalEntries(MAX_HASHES).buildUnion();
       for (GatheredStatistics part : taskStatistics) {
-        sketch.merge(part.thetaSketches().get(i).toByteArray());
-      }
+        union.union(MemorySegment.ofArray(part.thetaSketches().get(i).toByteArray()));
+}
+ThetaSketch sketch = union.getResult();
       Column column = columns.get(i);
       int fieldId =
           tableState.schema().columns().get(tableState.columns().indexOf(column)).fieldId();
       addSketch(
           List.of(fieldId),
-          ByteBuffer.wrap(sketch.encode()),
-          BlobProperties.toProperties(sketch.estimate(), summaries.get(column.name())));
+          ByteBuffer.wrap(sketch.toByteArray()),
+          BlobProperties.toProperties(Math.round(sketch.getEstimate()), summaries.get(column.name())));
     }
   }
 

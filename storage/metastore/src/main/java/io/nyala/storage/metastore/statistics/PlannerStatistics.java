@@ -6,10 +6,11 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.PhysicalKind;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.statistics.ColumnSummary;
-import io.nyala.storage.statistics.QuantileSketch;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import org.apache.datasketches.kll.KllFloatsSketch;
 
 /** Converts the metastore's column statistics into the form that the planner uses. */
 public final class PlannerStatistics {
@@ -40,7 +41,7 @@ public final class PlannerStatistics {
         Optional.ofNullable(summary.low()),
         Optional.ofNullable(summary.high()),
         Optional.ofNullable(summary.histogram())
-            .filter(sketch -> sketch.valueCount() > 0)
+            .filter(sketch -> !sketch.isEmpty())
             .map(sketch -> toPlannerHistogram(type, sketch)));
   }
 
@@ -48,13 +49,10 @@ public final class PlannerStatistics {
    * Converts a histogram. For dates and timestamps, the unit is seconds in Hive's histograms and
    * days in the planner's histograms.
    */
-  private static Histogram toPlannerHistogram(DataType type, QuantileSketch sketch) {
-    double[] bounds = sketch.bucketBoundaries(HISTOGRAM_BUCKETS);
-    if (type.kind() == TypeKind.DATE || type.physical() == PhysicalKind.TIMESTAMP) {
-      for (int i = 0; i < bounds.length; i++) {
-        bounds[i] /= SECONDS_PER_DAY;
-      }
-    }
-    return new Histogram(bounds);
+  private static Histogram toPlannerHistogram(DataType type, KllFloatsSketch sketch) {
+    boolean hasSeconds = type.kind() == TypeKind.DATE || type.physical() == PhysicalKind.TIMESTAMP;
+ double[] bounds = new double[HISTOGRAM_BUCKETS + 1];
+ Arrays.setAll(bounds, i -> sketch.getQuantile((double) i / HISTOGRAM_BUCKETS) / (hasSeconds ? SECONDS_PER_DAY : 1));
+ return new Histogram(bounds);
   }
 }
