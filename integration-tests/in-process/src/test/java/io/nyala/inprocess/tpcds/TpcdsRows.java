@@ -131,14 +131,13 @@ final class TpcdsRows {
     RowGenerator generator = new CustomerDemographicsRowGenerator();
     return () ->
         demographics.stream()
-            .mapToObj(
-                number ->
-                    generator
-                        .generateRowAndChildRows(number, session, generator, generator)
-                        .getRowAndChildRows()
-                        .stream()
-                        .map(TableRow::getValues)
-                        .toList())
+            .mapToObj(number ->
+                generator
+                    .generateRowAndChildRows(number, session, generator, generator)
+                    .getRowAndChildRows()
+                    .stream()
+                    .map(TableRow::getValues)
+                    .toList())
             .iterator();
   }
 

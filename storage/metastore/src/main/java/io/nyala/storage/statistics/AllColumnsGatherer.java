@@ -99,9 +99,7 @@ final class AllColumnsGatherer {
    * Iceberg estimates the number of distinct values from these sketches.
    */
   List<ByteString> thetaSketches() {
-    return thetaGatherers.stream()
-        .map(gatherer -> new ByteString(gatherer.encode()))
-        .toList();
+    return thetaGatherers.stream().map(gatherer -> new ByteString(gatherer.encode())).toList();
   }
 
   /** Returns the heap size of the gatherers, in bytes. */

@@ -129,16 +129,9 @@ final class BytesGatherer extends ColumnGatherer {
 
   @Override
   ColumnSummary summary(long rows) {
-    return new ColumnSummary(
-        rows,
-        rows - nonNullCount(),
-        isText ? distinctSketch.estimate() : -1,
-        isText ? distinctSketch : null,
-        null,
-        null,
-        null,
-        rows == 0 ? 0 : (double) totalLength / rows,
-        maxLength,
-        0);
+    long distinct = isText ? distinctSketch.estimate() : -1;
+    double average = rows == 0 ? 0 : (double) totalLength / rows;
+    return ColumnSummary.ofBytes(
+        rows, rows - nonNullCount(), distinct, isText ? distinctSketch : null, average, maxLength);
   }
 }

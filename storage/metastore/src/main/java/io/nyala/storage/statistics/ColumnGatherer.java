@@ -41,7 +41,9 @@ abstract class ColumnGatherer {
    */
   ColumnGatherer(int histogramSketchAccuracy) {
     this.histogram =
-        histogramSketchAccuracy == 0 ? null : KllFloatsSketch.newHeapInstance(histogramSketchAccuracy);
+        histogramSketchAccuracy == 0
+            ? null
+            : KllFloatsSketch.newHeapInstance(histogramSketchAccuracy);
   }
 
   /** Creates the gatherer for a type. Returns null if Hive keeps no statistics for the type. */
@@ -169,6 +171,8 @@ abstract class ColumnGatherer {
   long retainedBytes() {
     return FIXED_HEAP_BYTES
         + distinctSketch.retainedBytes()
-        + (histogram == null ? 0 : (long) Float.BYTES * (histogram.getK() + histogram.getNumRetained()));
+        + (histogram == null
+            ? 0
+            : (long) Float.BYTES * (histogram.getK() + histogram.getNumRetained()));
   }
 }

@@ -47,6 +47,17 @@ public record ColumnSummary(
         trues + falses + nulls, nulls, distinct, null, null, null, null, 0, 0, trues);
   }
 
+  /** Returns the summary of a string or BINARY column. */
+  static ColumnSummary ofBytes(
+      long rows,
+      long nulls,
+      long distinct,
+      @Nullable DistinctSketch sketch,
+      double average,
+      long max) {
+    return new ColumnSummary(rows, nulls, distinct, sketch, null, null, null, average, max, 0);
+  }
+
   /** Returns the summary of the given values, one per row. */
   public static ColumnSummary ofValues(List<Literal> values) {
     Object low = null;
@@ -80,7 +91,8 @@ public record ColumnSummary(
     if (rowCount == 0 || other.rowCount == 0) {
       return rowCount == 0 ? other : this;
     }
-    DistinctSketch mergedSketch = mergeSketches(other, ColumnSummary::distinctSketch, DistinctSketch::merge);
+    DistinctSketch mergedSketch =
+        mergeSketches(other, ColumnSummary::distinctSketch, DistinctSketch::merge);
     boolean areBoundsKnown = !hasUnknownBounds() && !other.hasUnknownBounds();
     return new ColumnSummary(
         rowCount + other.rowCount,
@@ -134,17 +146,31 @@ public record ColumnSummary(
   }
 
   /**
- * Merges one kind of sketch. Returns null if one summary has non-NULL values but no sketch, because the merged sketch would then cover only some of the rows.
- */
- private <S> @Nullable S mergeSketches(ColumnSummary other, Function<ColumnSummary, @Nullable S> sketchOf, BiFunction<S, S, @Nullable S> merge) {
- S own = sketchOf.apply(this); S others = sketchOf.apply(other);
- if (own != null && others != null) { return merge.apply(own, others); }
- return nullCount == rowCount ? others : other.nullCount == other.rowCount ? own : null; }
+   * Merges one kind of sketch. Returns null if one summary has non-NULL values but no sketch,
+   * because the merged sketch would then cover only some of the rows.
+   */
+  private <S> @Nullable S mergeSketches(
+      ColumnSummary other,
+      Function<ColumnSummary, @Nullable S> sketchOf,
+      BiFunction<S, S, @Nullable S> merge) {
+    S own = sketchOf.apply(this);
+    S others = sketchOf.apply(other);
+    if (own != null && others != null) {
+      return merge.apply(own, others);
+    }
+    return nullCount == rowCount ? others : other.nullCount == other.rowCount ? own : null;
+  }
 
-  private static @Nullable KllFloatsSketch mergeHistograms(KllFloatsSketch first, KllFloatsSketch second) {
- if (first.getK() != second.getK()) { return null; }
- KllFloatsSketch merged = KllFloatsSketch.newHeapInstance(first.getK());
- merged.merge(first); merged.merge(second); return merged; }
+  private static @Nullable KllFloatsSketch mergeHistograms(
+      KllFloatsSketch first, KllFloatsSketch second) {
+    if (first.getK() != second.getK()) {
+      return null;
+    }
+    KllFloatsSketch merged = KllFloatsSketch.newHeapInstance(first.getK());
+    merged.merge(first);
+    merged.merge(second);
+    return merged;
+  }
 
   /**
    * Returns the smaller value if {@code sign} is -1, and the larger value if it is 1. Ignores a

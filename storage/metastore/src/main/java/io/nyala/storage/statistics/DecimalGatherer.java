@@ -50,7 +50,11 @@ final class DecimalGatherer extends ColumnGatherer {
     for (int i = 0; i < count; i++) {
       int position = positions[i];
       updateMinAndMax(wide.high()[position], wide.low()[position]);
-      addToSketches(nearestDouble(wide.high()[position], wide.low()[position]));
+      double value = nearestDouble(wide.high()[position], wide.low()[position]);
+      addDistinctDouble(value);
+      if (histogram != null) {
+        histogram.update((float) value);
+      }
     }
   }
 
@@ -73,14 +77,6 @@ final class DecimalGatherer extends ColumnGatherer {
     if (count > 0) {
       updateMinAndMax(smallest >> 63, smallest);
       updateMinAndMax(largest >> 63, largest);
-    }
-  }
-
-  private void addToSketches(double value) {
-    addDistinctDouble(value);
-    KllFloatsSketch quantiles = histogram;
-    if (quantiles != null) {
-      quantiles.update((float) value);
     }
   }
 

@@ -77,7 +77,7 @@ public final class DistinctSketch {
     }
   }
 
-  void addSparse(int key, int value) {
+  private void addSparse(int key, int value) {
     int mask = sparseEntries.length - 1;
     int slot = ((key * 0x9e3779b1) >>> 7) & mask;
     while (sparseEntries[slot] != 0) {
@@ -144,15 +144,7 @@ public final class DistinctSketch {
     return denseRegisters;
   }
 
-  static DistinctSketch ofSparseEntries(int indexBits, int[] entries) {
-    DistinctSketch sketch = new DistinctSketch(indexBits);
-    for (int entry : entries) {
-      sketch.addEntry(entry);
-    }
-    return sketch;
-  }
-
-  private void addEntry(int entry) {
+  void addEntry(int entry) {
     int key = (entry >>> REGISTER_VALUE_BITS) & SPARSE_HASH_MASK;
     int value = entry & REGISTER_VALUE_MASK;
     if (denseRegisters.length > 0) {
@@ -227,15 +219,14 @@ public final class DistinctSketch {
       double slots = 1 << SPARSE_HASH_BITS;
       return Math.round(slots * Math.log(slots / (slots - sparseEntryCount)));
     }
-    int maxRegisterValue = Long.SIZE - indexBits + 1;
     int[] counts = new int[REGISTER_VALUE_MASK + 1];
     for (byte register : denseRegisters) {
       counts[register]++;
     }
     double registers = denseRegisters.length;
-    double sum =
-        registers * tau(1 - counts[Math.min(maxRegisterValue, REGISTER_VALUE_MASK)] / registers);
-    for (int value = Math.min(maxRegisterValue, REGISTER_VALUE_MASK) - 1; value >= 1; value--) {
+    // The paper's correction for saturated registers matters only beyond 2^50 values.
+    double sum = 0;
+    for (int value = REGISTER_VALUE_MASK; value >= 1; value--) {
       sum = 0.5 * (sum + counts[value]);
     }
     sum += registers * sigma(counts[0] / registers);
@@ -258,24 +249,6 @@ public final class DistinctSketch {
       y += y;
     } while (z != previous);
     return z;
-  }
-
-  /** The function tau of Ertl's paper, which corrects for saturated registers. */
-  private static double tau(double fraction) {
-    if (fraction == 0 || fraction == 1) {
-      return 0;
-    }
-    double x = fraction;
-    double y = 1;
-    double z = 1 - x;
-    double previous;
-    do {
-      x = Math.sqrt(x);
-      previous = z;
-      y *= 0.5;
-      z -= (1 - x) * (1 - x) * y;
-    } while (z != previous);
-    return z / 3;
   }
 
   /** Returns the heap size of the sketch, in bytes. */

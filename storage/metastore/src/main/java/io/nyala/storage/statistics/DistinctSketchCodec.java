@@ -1,8 +1,11 @@
 package io.nyala.storage.statistics;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import java.io.ByteArrayOutputStream;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,39 +33,35 @@ final class DistinctSketchCodec {
   private DistinctSketchCodec() {}
 
   static byte[] encode(DistinctSketch sketch) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
-    out.writeBytes(MAGIC);
     byte[] registers = sketch.registers();
     int width = 0;
     for (byte register : registers) {
       width = Math.max(width, Integer.SIZE - Integer.numberOfLeadingZeros(register));
     }
-    out.write((sketch.indexBits() << 4) | width);
-    writeVarint(out, Math.max(1, sketch.estimate()));
-    if (sketch.isDense()) {
-      writePackedRegisters(out, registers, width);
-      return out.toByteArray();
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(1024);
+    CodedOutputStream out = CodedOutputStream.newInstance(bytes, 256);
+    try {
+      out.writeRawBytes(MAGIC);
+      out.writeRawByte((sketch.indexBits() << 4) | width);
+      out.writeUInt64NoTag(Math.max(1, sketch.estimate()));
+      if (sketch.isDense()) {
+        writePackedRegisters(out, registers, width);
+      } else {
+        int[] entries = sketch.sparseEntries();
+        out.writeUInt32NoTag(entries.length);
+        for (int i = 0; i < entries.length; i++) {
+          out.writeUInt32NoTag(entries[i] - (i == 0 ? 0 : entries[i - 1]));
+        }
+      }
+      out.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    int[] entries = sketch.sparseEntries();
-    writeVarint(out, entries.length);
-    int previous = 0;
-    for (int entry : entries) {
-      writeVarint(out, entry - previous);
-      previous = entry;
-    }
-    return out.toByteArray();
+    return bytes.toByteArray();
   }
 
-  private static void writeVarint(ByteArrayOutputStream out, long value) {
-    long rest = value;
-    while ((rest & ~0x7fL) != 0) {
-      out.write((int) ((rest & 0x7f) | 0x80));
-      rest >>>= 7;
-    }
-    out.write((int) rest);
-  }
-
-  private static void writePackedRegisters(ByteArrayOutputStream out, byte[] registers, int width) {
+  private static void writePackedRegisters(CodedOutputStream out, byte[] registers, int width)
+      throws IOException {
     int pending = 0;
     int bits = 0;
     for (byte register : registers) {
@@ -70,7 +69,7 @@ final class DistinctSketchCodec {
       bits += width;
       while (bits >= 8) {
         bits -= 8;
-        out.write(pending >>> bits);
+        out.writeRawByte(pending >>> bits);
       }
     }
   }
@@ -80,67 +79,50 @@ final class DistinctSketchCodec {
    * Flajolet-Martin (FM) sketch, and for unreadable bytes.
    */
   static @Nullable DistinctSketch decode(byte @Nullable [] bytes) {
-    if (bytes == null || bytes.length < MAGIC.length + 2) {
+    if (bytes == null
+        || bytes.length < MAGIC.length + 2
+        || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
       return null;
     }
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    for (byte expected : MAGIC) {
-      if (in.get() != expected) {
-        return null;
-      }
-    }
-    int headerByte = in.get();
+    var in = CodedInputStream.newInstance(bytes, MAGIC.length + 1, bytes.length - MAGIC.length - 1);
+    int headerByte = bytes[MAGIC.length];
     int indexBits = (headerByte >>> 4) & 0xf;
     int width = headerByte & REGISTER_WIDTH_MASK;
     if (indexBits < MIN_INDEX_BITS) {
       return null;
     }
     try {
-      readVarint(in); // skips the stored estimate, because the sketch can recompute it
+      var _ = in.readUInt64(); // The sketch recomputes the stored estimate.
       return width == 0
-          ? DistinctSketch.ofSparseEntries(indexBits, readSparseEntries(in))
+          ? readSparse(in, indexBits)
           : DistinctSketch.ofDenseRegisters(indexBits, readRegisters(in, 1 << indexBits, width));
-    } catch (BufferUnderflowException e) {
+    } catch (IOException e) {
       return null;
     }
   }
 
-  private static int[] readSparseEntries(ByteBuffer in) {
-    int count = (int) readVarint(in);
-    if (count < 0 || count > in.remaining()) {
-      throw new BufferUnderflowException();
+  private static DistinctSketch readSparse(CodedInputStream in, int indexBits) throws IOException {
+    DistinctSketch sketch = new DistinctSketch(indexBits);
+    int entry = 0;
+    // A damaged count ends with the bytes, because each entry takes at least one.
+    for (long left = in.readUInt64(); left != 0; left--) {
+      entry += in.readUInt32();
+      sketch.addEntry(entry);
     }
-    int[] entries = new int[count];
-    int previous = 0;
-    for (int i = 0; i < count; i++) {
-      previous += (int) readVarint(in);
-      entries[i] = previous;
-    }
-    return entries;
+    return sketch;
   }
 
-  private static long readVarint(ByteBuffer in) {
-    long result = 0;
-    for (int shift = 0; ; shift += 7) {
-      byte next = in.get();
-      result |= (next & 0x7fL) << shift;
-      if (next >= 0) {
-        return result;
-      }
-    }
-  }
-
-  private static byte[] readRegisters(ByteBuffer in, int count, int width) {
-    byte[] registers = new byte[count];
+  private static byte[] readRegisters(CodedInputStream in, int count, int width)
+      throws IOException {
     if (width > MAX_PACKED_WIDTH) {
-      in.get(registers);
-      return registers;
+      return in.readRawBytes(count);
     }
+    byte[] registers = new byte[count];
     int pending = 0;
     int bits = 0;
     for (int i = 0; i < count; i++) {
       while (bits < width) {
-        pending = (pending << 8) | (in.get() & 0xff);
+        pending = (pending << 8) | (in.readRawByte() & 0xff);
         bits += 8;
       }
       bits -= width;

@@ -80,17 +80,8 @@ public final class HiveColumnStatistics {
           "Column statistics cannot be read: their serialized form is invalid",
           e);
     }
-    return fromHive(statistics.getColStats(), rows);
-  }
-
-  /**
-   * Converts the metastore's statistics objects to summaries, keyed by column name.
-   *
-   * @param rows number of rows that the statistics cover, 0 if unknown
-   */
-  public static Map<String, ColumnSummary> fromHive(List<ColumnStatisticsObj> objects, long rows) {
     Map<String, ColumnSummary> summaries = new HashMap<>();
-    for (ColumnStatisticsObj object : objects) {
+    for (ColumnStatisticsObj object : statistics.getColStats()) {
       summaries.put(object.getColName(), fromHive(object.getStatsData(), rows));
     }
     return summaries;
@@ -165,31 +156,18 @@ public final class HiveColumnStatistics {
           numericSummary((TBase<?, ?>) data.getFieldValue(), rows);
       case STRING_STATS -> {
         StringColumnStatsData stats = data.getStringStats();
-        yield new ColumnSummary(
+        yield ColumnSummary.ofBytes(
             rowCountOrLowerBound(rows, stats.getNumNulls(), stats.getNumDVs()),
             stats.getNumNulls(),
             stats.getNumDVs(),
             DistinctSketchCodec.decode(stats.getBitVectors()),
-            null,
-            null,
-            null,
             stats.getAvgColLen(),
-            stats.getMaxColLen(),
-            0);
+            stats.getMaxColLen());
       }
       case BINARY_STATS -> {
         BinaryColumnStatsData stats = data.getBinaryStats();
-        yield new ColumnSummary(
-            rows,
-            stats.getNumNulls(),
-            -1,
-            null,
-            null,
-            null,
-            null,
-            stats.getAvgColLen(),
-            stats.getMaxColLen(),
-            0);
+        yield ColumnSummary.ofBytes(
+            rows, stats.getNumNulls(), -1, null, stats.getAvgColLen(), stats.getMaxColLen());
       }
       case BOOLEAN_STATS -> {
         BooleanColumnStatsData stats = data.getBooleanStats();
@@ -197,7 +175,8 @@ public final class HiveColumnStatistics {
             && rows > 0) { // Older releases of Impala count only the NULLs.
           yield new ColumnSummary(rows, stats.getNumNulls(), 2, null, null, null, null, 0, 0, -1);
         }
-        yield ColumnSummary.ofBooleans(stats.getNumTrues(), stats.getNumFalses(), stats.getNumNulls());
+        yield ColumnSummary.ofBooleans(
+            stats.getNumTrues(), stats.getNumFalses(), stats.getNumNulls());
       }
     };
   }
@@ -227,17 +206,23 @@ public final class HiveColumnStatistics {
   }
 
   /** Returns null unless the bytes are a KLL sketch whose items account for all of its values. */
- static @Nullable KllFloatsSketch decodeHistogram(byte @Nullable [] bytes) {
- if (bytes == null) { return null; }
- try {
- KllFloatsSketch sketch = KllFloatsSketch.heapify(MemorySegment.ofArray(bytes));
- long weight = 0;
- for (var items = sketch.iterator(); items.next(); ) { weight += items.getWeight(); }
- return weight == sketch.getN() ? sketch : null;
- } catch (RuntimeException e) { return null; // The library has no single exception for damaged bytes.
- } }
+  static @Nullable KllFloatsSketch decodeHistogram(byte @Nullable [] bytes) {
+    if (bytes == null) {
+      return null;
+    }
+    try {
+      KllFloatsSketch sketch = KllFloatsSketch.heapify(MemorySegment.ofArray(bytes));
+      long weight = 0;
+      for (var items = sketch.iterator(); items.next(); ) {
+        weight += items.getWeight();
+      }
+      return weight == sketch.getN() ? sketch : null;
+    } catch (RuntimeException e) {
+      return null; // The library has no single exception for damaged bytes.
+    }
+  }
 
- /** The structs for numbers, dates and timestamps all have the fields of the one for integers. */
+  /** The structs for numbers, dates and timestamps all have the fields of the one for integers. */
   private static <F extends TFieldIdEnum> @Nullable Object get(TBase<?, F> stats, _Fields like) {
     F field = stats.fieldForId(like.getThriftFieldId());
     return stats.isSet(field) ? stats.getFieldValue(field) : null;

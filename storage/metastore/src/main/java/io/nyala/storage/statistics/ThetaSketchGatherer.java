@@ -1,5 +1,6 @@
 package io.nyala.storage.statistics;
 
+import io.nyala.semantics.value.Int128;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.Decimal128Vector;
@@ -7,14 +8,15 @@ import io.nyala.spi.vector.DoubleVector;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.TimestampVector;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import org.apache.datasketches.theta.UpdatableThetaSketch;
 
 /**
- * Adds the values of one column to a theta sketch, which estimates the number of distinct
- * values. Each value is added in the "binary single-value serialization" of Iceberg's
- * specification. Puffin, Iceberg's file format for statistics, requires this serialization. Not
- * thread-safe.
+ * Adds the values of one column to a theta sketch, which estimates the number of distinct values.
+ * Each value is added in the "binary single-value serialization" of Iceberg's specification.
+ * Puffin, Iceberg's file format for statistics, requires this serialization. Not thread-safe.
  */
 final class ThetaSketchGatherer {
   /** The hash table has up to 8,192 slots, and is copied when it is thinned out. */
@@ -22,14 +24,15 @@ final class ThetaSketchGatherer {
 
   private final DataType type;
   private final UpdatableThetaSketch sketch = UpdatableThetaSketch.builder().build();
-  private final ByteBuffer scratch = ByteBuffer.allocate(2 * Long.BYTES);
+  private final ByteBuffer scratch = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
 
   ThetaSketchGatherer(DataType type) {
     this.type = type;
   }
 
   byte[] encode() {
- return sketch.compact().toByteArray(); }
+    return sketch.compact().toByteArray();
+  }
 
   /** Adds the values at the first {@code count} positions. The values must not be NULL. */
   void add(FlatVector values, int[] positions, int count) {
@@ -54,7 +57,8 @@ final class ThetaSketchGatherer {
       case DECIMAL -> addDecimal(values, position);
       case STRING, BINARY -> {
         BytesVector bytes = (BytesVector) values;
-        sketch.update(ByteBuffer.wrap(bytes.data(), bytes.starts()[position], bytes.lengths()[position]));
+        sketch.update(
+            ByteBuffer.wrap(bytes.data(), bytes.starts()[position], bytes.lengths()[position]));
       }
       default ->
           throw new IllegalArgumentException(
@@ -65,7 +69,7 @@ final class ThetaSketchGatherer {
   }
 
   private void addLittleEndian(long value, int length) {
-    sketch.update(scratch.putLong(0, Long.reverseBytes(value)).slice(0, length));
+    sketch.update(scratch.putLong(0, value).slice(0, length));
   }
 
   /**
@@ -85,17 +89,10 @@ final class ThetaSketchGatherer {
    * possible.
    */
   private void addDecimal(FlatVector values, int position) {
-    if (values instanceof Decimal128Vector wide) {
-      scratch.putLong(0, wide.high()[position]).putLong(Long.BYTES, wide.low()[position]);
-    } else {
-      long unscaled = ((LongVector) values).values()[position];
-      scratch.putLong(0, unscaled >> (Long.SIZE - 1)).putLong(Long.BYTES, unscaled);
-    }
-    byte[] bytes = scratch.array();
-    int start = 0;
-    while (start < bytes.length - 1 && bytes[start] == bytes[start + 1] >> (Byte.SIZE - 1)) {
-      start++;
-    }
-    sketch.update(scratch.slice(start, bytes.length - start));
+    BigInteger unscaled =
+        values instanceof Decimal128Vector wide
+            ? Int128.toBigInteger(wide.high()[position], wide.low()[position])
+            : BigInteger.valueOf(((LongVector) values).values()[position]);
+    sketch.update(unscaled.toByteArray());
   }
 }

@@ -91,45 +91,51 @@ class SketchesTest {
     assertThat(DistinctSketchCodec.decode(new byte[] {'H', 'L', 'L', (byte) 0xa4, 1, 2})).isNull();
   }
 
-  
-
   @Test
   void histogramsAreThoseOfHive() throws IOException {
- byte[] stored = resource("hive-histogram-10000.bin");
- KllFloatsSketch hive = Objects.requireNonNull(HiveColumnStatistics.decodeHistogram(stored));
- assertThat(hive.toByteArray()).isEqualTo(stored);
- assertThat(fractionBelow(summaryOf(hive), 5_000)).isCloseTo(0.5, within(0.02));
- KllFloatsSketch more = KllFloatsSketch.newHeapInstance();
- for (int i = -10_000; i < 0; i++) { more.update(i); }
- ColumnSummary merged = summaryOf(hive).merge(summaryOf(more));
- assertThat(fractionBelow(merged, -10_001)).isZero();
- // The library cannot be seeded. The margin is many times its error.
- assertThat(fractionBelow(merged, 0)).isCloseTo(0.5, within(0.1));
- assertThat(hive.getN()).isEqualTo(10_000);
- }
+    byte[] stored = resource("hive-histogram-10000.bin");
+    KllFloatsSketch hive = Objects.requireNonNull(HiveColumnStatistics.decodeHistogram(stored));
+    assertThat(hive.toByteArray()).isEqualTo(stored);
+    assertThat(fractionBelow(summaryOf(hive), 5_000)).isCloseTo(0.5, within(0.02));
+    KllFloatsSketch more = KllFloatsSketch.newHeapInstance();
+    for (int i = -10_000; i < 0; i++) {
+      more.update(i);
+    }
+    ColumnSummary merged = summaryOf(hive).merge(summaryOf(more));
+    assertThat(fractionBelow(merged, -10_001)).isZero();
+    // The library cannot be seeded. The margin is many times its error.
+    assertThat(fractionBelow(merged, 0)).isCloseTo(0.5, within(0.1));
+    assertThat(hive.getN()).isEqualTo(10_000);
+  }
 
- @Test
- void damagedHistogramsAreIgnoredOrUsable() throws IOException {
- byte[] stored = resource("hive-histogram-10000.bin");
- for (int length = 0; length < stored.length; length++) {
- assertThat(HiveColumnStatistics.decodeHistogram(Arrays.copyOf(stored, length))).isNull(); }
- // These bytes hold the header, the offsets of the levels and the first items.
- for (int i = 0; i < 64 * 256; i++) {
- byte[] damaged = stored.clone();
- damaged[i / 256] = (byte) i;
- KllFloatsSketch read = HiveColumnStatistics.decodeHistogram(damaged);
- if (read != null && !read.isEmpty()) {
- assertThat(fractionBelow(summaryOf(read).merge(summaryOf(read)), 5_000)).isBetween(0.0, 1.0); } } }
+  @Test
+  void damagedHistogramsAreIgnoredOrUsable() throws IOException {
+    byte[] stored = resource("hive-histogram-10000.bin");
+    for (int length = 0; length < stored.length; length++) {
+      assertThat(HiveColumnStatistics.decodeHistogram(Arrays.copyOf(stored, length))).isNull();
+    }
+    // These bytes hold the header, the offsets of the levels and the first items.
+    for (int i = 0; i < 64 * 256; i++) {
+      byte[] damaged = stored.clone();
+      damaged[i / 256] = (byte) i;
+      KllFloatsSketch read = HiveColumnStatistics.decodeHistogram(damaged);
+      if (read != null && !read.isEmpty()) {
+        assertThat(fractionBelow(summaryOf(read).merge(summaryOf(read)), 5_000))
+            .isBetween(0.0, 1.0);
+      }
+    }
+  }
 
- private static ColumnSummary summaryOf(KllFloatsSketch histogram) {
- return new ColumnSummary(histogram.getN(), 0, 1, null, histogram, null, null, 0, 0, 0); }
+  private static ColumnSummary summaryOf(KllFloatsSketch histogram) {
+    return new ColumnSummary(histogram.getN(), 0, 1, null, histogram, null, null, 0, 0, 0);
+  }
 
- private static double fractionBelow(ColumnSummary summary, double value) {
- return PlannerStatistics.of(DataType.INT, summary, -1).histogram().orElseThrow().fractionBelow(value, false); }
-
-  
-
-  
+  private static double fractionBelow(ColumnSummary summary, double value) {
+    return PlannerStatistics.of(DataType.INT, summary, -1)
+        .histogram()
+        .orElseThrow()
+        .fractionBelow(value, false);
+  }
 
   @Test
   void hashesBytesAsHiveDoes() {

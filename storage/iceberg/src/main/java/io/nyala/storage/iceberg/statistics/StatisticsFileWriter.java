@@ -45,8 +45,8 @@ public final class StatisticsFileWriter {
   private static final String THETA_SKETCH_BLOB_TYPE =
       StandardBlobTypes.APACHE_DATASKETCHES_THETA_V1;
 
-/** Holds all hashes of one task, so that merging keeps a count exact. */
-private static final int MAX_HASHES = 8_192;
+  /** Holds all hashes of one task, so that merging keeps a count exact. */
+  private static final int MAX_HASHES = 8_192;
 
   /**
    * Size limit for a sketch that is copied from the snapshot's existing statistics file; larger
@@ -77,15 +77,16 @@ private static final int MAX_HASHES = 8_192;
       ThetaUnion union = ThetaSetOperation.builder().setNominalEntries(MAX_HASHES).buildUnion();
       for (GatheredStatistics part : taskStatistics) {
         union.union(MemorySegment.ofArray(part.thetaSketches().get(i).toByteArray()));
-}
-ThetaSketch sketch = union.getResult();
+      }
+      ThetaSketch sketch = union.getResult();
       Column column = columns.get(i);
       int fieldId =
           tableState.schema().columns().get(tableState.columns().indexOf(column)).fieldId();
       addSketch(
           List.of(fieldId),
           ByteBuffer.wrap(sketch.toByteArray()),
-          BlobProperties.toProperties(Math.round(sketch.getEstimate()), summaries.get(column.name())));
+          BlobProperties.toProperties(
+              Math.round(sketch.getEstimate()), summaries.get(column.name())));
     }
   }
 
@@ -142,10 +143,9 @@ ThetaSketch sketch = union.getResult();
     try (PuffinReader reader = Puffin.read(file).build()) {
       List<BlobMetadata> sketches =
           reader.fileMetadata().blobs().stream()
-              .filter(
-                  blob ->
-                      blob.type().equals(THETA_SKETCH_BLOB_TYPE)
-                          && blob.length() <= MAX_COPIED_SKETCH_BYTES)
+              .filter(blob ->
+                  blob.type().equals(THETA_SKETCH_BLOB_TYPE)
+                      && blob.length() <= MAX_COPIED_SKETCH_BYTES)
               .limit(tableState.columns().size())
               .toList();
       for (Pair<BlobMetadata, ByteBuffer> sketch : reader.readAll(sketches)) {

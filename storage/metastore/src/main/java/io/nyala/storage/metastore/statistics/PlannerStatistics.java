@@ -51,8 +51,12 @@ public final class PlannerStatistics {
    */
   private static Histogram toPlannerHistogram(DataType type, KllFloatsSketch sketch) {
     boolean hasSeconds = type.kind() == TypeKind.DATE || type.physical() == PhysicalKind.TIMESTAMP;
- double[] bounds = new double[HISTOGRAM_BUCKETS + 1];
- Arrays.setAll(bounds, i -> sketch.getQuantile((double) i / HISTOGRAM_BUCKETS) / (hasSeconds ? SECONDS_PER_DAY : 1));
- return new Histogram(bounds);
+    double[] bounds = new double[HISTOGRAM_BUCKETS + 1];
+    Arrays.setAll(
+        bounds,
+        i ->
+            sketch.getQuantile((double) i / HISTOGRAM_BUCKETS)
+                / (hasSeconds ? SECONDS_PER_DAY : 1));
+    return new Histogram(bounds);
   }
 }
