@@ -91,6 +91,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
+import org.apache.hadoop.hive.metastore.api.LockState;
 import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.thrift.TException;
@@ -629,7 +630,7 @@ public final class LocalServer implements AutoCloseable {
   /** Whether a statement waits for a lock. */
   public boolean isWaiting() {
     return storage.commits().locks().list(Optional.empty(), Optional.empty()).stream()
-        .anyMatch(lock -> lock.state().equals("WAITING"));
+        .anyMatch(lock -> lock.getState() == LockState.WAITING);
   }
 
   /** Does something while a write of a table has begun. */

@@ -23,12 +23,13 @@ import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.metastore.lock.LockDetail;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import org.apache.hadoop.hive.metastore.api.ShowLocksResponseElement;
 
 /**
  * Compiles SHOW LOCKS, SHOW CONF and SHOW RESOURCE PLANS, with Hive's result columns. Nyala has no
@@ -41,7 +42,7 @@ final class ClusterActivityStatements {
    */
   @FunctionalInterface
   interface LockSource {
-    List<LockDetail> list(Optional<String> database, Optional<String> table);
+    List<ShowLocksResponseElement> list(Optional<String> database, Optional<String> table);
   }
 
   private final LockSource lockSource;
@@ -78,23 +79,23 @@ final class ClusterActivityStatements {
             "hostname",
             "agent_info"),
         rows -> {
-          List<LockDetail> matchingLocks =
+          List<ShowLocksResponseElement> matchingLocks =
               lockSource.list(database, table.map(TableName::table)).stream()
-                  .filter(lock -> partition.isEmpty() || lock.partition().equals(partition))
+                  .filter(lock -> partition.isEmpty() || partition.get().equals(lock.getPartname()))
                   .toList();
-          List<LockDetail> visibleLocks =
+          List<ShowLocksResponseElement> visibleLocks =
               context.visibleOf(matchingLocks, ClusterActivityStatements::lockedObject);
           boolean maySeeOtherUsers = TransactionStatements.maySeeOtherUsers(context);
           Map<TableName, Boolean> partitionVisibilityByTable = new HashMap<>();
           visibleLocks.stream()
               .filter(lock ->
-                  lock.partition().isEmpty()
+                  !lock.isSetPartname()
                       || partitionVisibilityByTable.computeIfAbsent(
-                          new TableName(lock.database(), lock.table().orElseThrow()),
+                          new TableName(lock.getDbname(), lock.getTablename()),
                           name -> maySeePartitionNames(context, name)))
               .forEach(lock ->
                   rows.add(
-                      formatRow(lock, maySeeOtherUsers || context.user().equals(lock.user()))));
+                      formatRow(lock, maySeeOtherUsers || context.user().equals(lock.getUser()))));
         });
   }
 
@@ -106,10 +107,10 @@ final class ClusterActivityStatements {
     return context.snapshot().table(name).filter(context::maySeePartitionNames).isPresent();
   }
 
-  private static SecurableObject lockedObject(LockDetail lock) {
-    return lock.table().isPresent()
-        ? new TableObject(lock.database(), lock.table().get())
-        : new DatabaseObject(lock.database());
+  private static SecurableObject lockedObject(ShowLocksResponseElement lock) {
+    return lock.isSetTablename()
+        ? new TableObject(lock.getDbname(), lock.getTablename())
+        : new DatabaseObject(lock.getDbname());
   }
 
   /**
@@ -132,22 +133,22 @@ final class ClusterActivityStatements {
    *     TRANSACTIONS, which hides the transactions of other users. The column agent_info is hidden
    *     because it can contain a Hive query id, which includes the user name.
    */
-  private static String[] formatRow(LockDetail lock, boolean maySeeHolder) {
-    boolean hidesHolder = lock.transactionId() != 0 && !maySeeHolder;
+  private static String[] formatRow(ShowLocksResponseElement lock, boolean maySeeHolder) {
+    boolean hidesHolder = lock.getTxnid() != 0 && !maySeeHolder;
     return new String[] {
-      lock.id(),
-      lock.database(),
-      lock.table().orElse("NULL"),
-      lock.partition().orElse("NULL"),
-      lock.state(),
-      lock.blockedByLockId(),
-      lock.type(),
-      lock.transactionId() == 0 ? "NULL" : Long.toString(lock.transactionId()),
-      Long.toString(lock.lastHeartbeatMillis()),
-      lock.acquiredMillis() == 0 ? "NULL" : Long.toString(lock.acquiredMillis()),
-      hidesHolder ? "NULL" : lock.user(),
-      hidesHolder ? "NULL" : lock.host(),
-      hidesHolder ? "NULL" : lock.agent().orElse("NULL")
+      lock.getLockid() + (lock.isSetLockIdInternal() ? "." + lock.getLockIdInternal() : ""),
+      lock.getDbname(),
+      Objects.toString(lock.getTablename(), "NULL"),
+      Objects.toString(lock.getPartname(), "NULL"),
+      lock.getState().name(),
+      lock.isSetBlockedByExtId() ? lock.getBlockedByExtId() + "." + lock.getBlockedByIntId() : "",
+      lock.getType().name(),
+      lock.getTxnid() == 0 ? "NULL" : Long.toString(lock.getTxnid()),
+      Long.toString(lock.getLastheartbeat()),
+      lock.getAcquiredat() == 0 ? "NULL" : Long.toString(lock.getAcquiredat()),
+      hidesHolder ? "NULL" : lock.getUser(),
+      hidesHolder ? "NULL" : lock.getHostname(),
+      hidesHolder ? "NULL" : Objects.toString(lock.getAgentInfo(), "NULL")
     };
   }
 

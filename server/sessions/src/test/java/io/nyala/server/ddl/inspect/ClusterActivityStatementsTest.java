@@ -8,10 +8,12 @@ import io.nyala.planner.testing.TestCatalog;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.TestContext;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.storage.metastore.lock.LockDetail;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.hadoop.hive.metastore.api.LockState;
+import org.apache.hadoop.hive.metastore.api.LockType;
+import org.apache.hadoop.hive.metastore.api.ShowLocksResponseElement;
 import org.junit.jupiter.api.Test;
 
 /** A table of customers is locked, and one of its partitions. */
@@ -20,21 +22,13 @@ class ClusterActivityStatementsTest {
   private final TestCatalog catalog =
       new TestCatalog().table("create table p (a int) partitioned by (customer string)");
 
-  private static LockDetail lock(Optional<String> partition) {
-    return new LockDetail(
-        "1",
-        "default",
-        Optional.of("p"),
-        partition,
-        "ACQUIRED",
-        "",
-        "EXCLUSIVE",
-        0,
-        1,
-        1,
-        "ann",
-        "host",
-        Optional.empty());
+  private static ShowLocksResponseElement lock(Optional<String> partition) {
+    var lock =
+        new ShowLocksResponseElement(
+            1, "default", LockState.ACQUIRED, LockType.EXCLUSIVE, 1, "ann", "host");
+    lock.setTablename("p");
+    partition.ifPresent(lock::setPartname);
+    return lock;
   }
 
   private long listed() {

@@ -13,10 +13,12 @@ import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.TestContext;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.vector.BytesVector;
-import io.nyala.storage.metastore.lock.LockDetail;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.hadoop.hive.metastore.api.LockState;
+import org.apache.hadoop.hive.metastore.api.LockType;
+import org.apache.hadoop.hive.metastore.api.ShowLocksResponseElement;
 import org.apache.hadoop.hive.metastore.api.TxnInfo;
 import org.apache.hadoop.hive.metastore.api.TxnState;
 import org.junit.jupiter.api.Test;
@@ -80,21 +82,16 @@ final class TransactionStatementsTest {
     assertThat(aborted).containsExactly(1L, 2L);
   }
 
-  private static LockDetail lock(String table, String user) {
-    return new LockDetail(
-        "1.1",
-        "default",
-        Optional.of(table),
-        Optional.empty(),
-        "ACQUIRED",
-        "",
-        "EXCL_WRITE",
-        7,
-        1,
-        1,
-        user,
-        user + "-host",
-        Optional.of(user + "-query"));
+  private static ShowLocksResponseElement lock(String table, String user) {
+    var lock =
+        new ShowLocksResponseElement(
+            1, "default", LockState.ACQUIRED, LockType.EXCL_WRITE, 1, user, user + "-host");
+    lock.setLockIdInternal(1);
+    lock.setTablename(table);
+    lock.setTxnid(7);
+    lock.setAcquiredat(1);
+    lock.setAgentInfo(user + "-query");
+    return lock;
   }
 
   private CompiledStatement locks(String user) {

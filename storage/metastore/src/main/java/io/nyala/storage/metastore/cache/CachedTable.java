@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.Supplier;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.jspecify.annotations.Nullable;
@@ -73,15 +74,8 @@ public final class CachedTable {
   private String writeListAtLastTagCheck = "";
 
   // guarded by this; ordered from the least to the most recently used
-  private final Map<StatisticsKey, LoadedStatistics> statistics =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<StatisticsKey, LoadedStatistics> eldest) {
-          return size() > MAX_CACHED_STATISTICS;
-        }
-      };
+  private final SequencedMap<StatisticsKey, LoadedStatistics> statistics =
+      new LinkedHashMap<>(16, 0.75f, true);
 
   private record StatisticsKey(List<String> partitions, List<String> columns) {}
 
@@ -143,27 +137,14 @@ public final class CachedTable {
     return snapshot;
   }
 
-  /**
-   * Returns the user who owns the table; empty if it has no owner, or if a role or a group owns it.
-   */
-  String owner() {
-    return OwnerLookup.owningUser(metastoreTable.getOwner(), metastoreTable.getOwnerType());
-  }
-
-  /**
-   * Checks that the metastore lets Nyala read this table. See {@link
-   * ProcessorCapabilities#requireReadable}.
-   */
+  /** Checks that the metastore lets Nyala read this table. */
   public void requireReadable() {
-    ProcessorCapabilities.requireReadable(metastoreTable);
+    ProcessorCapabilities.requireAccess(metastoreTable, /* isWrite= */ false);
   }
 
-  /**
-   * Checks that the metastore lets Nyala write this table. See {@link
-   * ProcessorCapabilities#requireWritable}.
-   */
+  /** Checks that the metastore lets Nyala write this table. */
   public void requireWritable() {
-    ProcessorCapabilities.requireWritable(metastoreTable);
+    ProcessorCapabilities.requireAccess(metastoreTable, /* isWrite= */ true);
   }
 
   /**
@@ -202,6 +183,9 @@ public final class CachedTable {
     if (selectedPartitions.size() <= MAX_PARTITIONS_FOR_CACHED_STATISTICS) {
       synchronized (this) {
         statistics.put(key, new LoadedStatistics(read, startNanos));
+        if (statistics.size() > MAX_CACHED_STATISTICS) {
+          statistics.pollFirstEntry();
+        }
         statisticsBytes = statistics.entrySet().stream().mapToLong(CachedTable::bytesOf).sum();
       }
       catalog.resize(this);

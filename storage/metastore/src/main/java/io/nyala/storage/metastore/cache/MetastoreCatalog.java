@@ -134,7 +134,6 @@ public final class MetastoreCatalog implements AutoCloseable {
     this.eventFollower =
         new NotificationLogFollower(
             metastore.events(),
-            metastore.events()::whyEventsMayBeMissing,
             this::applyEvent,
             this::invalidateAll,
             NOTIFICATION_LOG_RETRY_NANOS);
@@ -552,7 +551,7 @@ public final class MetastoreCatalog implements AutoCloseable {
 
   /** Returns whether the notification log is in use. If not, cached metadata expires by age. */
   public boolean usesNotifications() {
-    return eventFollower.hasReportedAllChanges(Long.MAX_VALUE);
+    return eventFollower.isFollowingLog();
   }
 
   /**

@@ -81,7 +81,11 @@ public final class OwnerLookup {
       // remote server for a user who may have no privilege at all.
       return ownsDatabase(user, table.database());
     }
-    return catalog.cachedTable(table).filter(cached -> cached.owner().equals(user)).isPresent();
+    return catalog
+        .cachedTable(table)
+        .map(CachedTable::metastoreTable)
+        .filter(stored -> owningUser(stored.getOwner(), stored.getOwnerType()).equals(user))
+        .isPresent();
   }
 
   /** Returns all tables and views of a database that a user owns. */

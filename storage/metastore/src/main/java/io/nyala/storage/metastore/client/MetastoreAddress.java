@@ -101,27 +101,21 @@ public record MetastoreAddress(
   }
 
   private static Server parseServer(String text) {
-    URI uri;
     try {
-      uri = new URI(text);
+      URI uri = new URI(text);
+      if ("thrift".equals(uri.getScheme())
+          && uri.getHost() != null
+          && uri.getPort() > 0
+          && uri.getPort() <= MAX_PORT) {
+        return new Server(uri.getHost(), uri.getPort());
+      }
     } catch (URISyntaxException e) {
-      throw malformedUriError(text);
+      // The error below applies.
     }
-    if (!"thrift".equals(uri.getScheme())
-        || uri.getHost() == null
-        || uri.getPort() <= 0
-        || uri.getPort() > MAX_PORT) {
-      throw malformedUriError(text);
-    }
-    return new Server(uri.getHost(), uri.getPort());
-  }
-
-  private static NyalaException malformedUriError(String text) {
-    return new NyalaException(
+    throw new NyalaException(
         ErrorCode.INVALID_CONFIGURATION,
-        "hive.metastore.uris contains '"
-            + text
-            + "'; each entry must have the form thrift://host:port");
+        "hive.metastore.uris contains '%s'; each entry must have the form thrift://host:port"
+            .formatted(text));
   }
 
   private static String firstConfigured(Configuration hadoopConfig, String key, String otherKey) {

@@ -23,6 +23,7 @@ import javax.net.ssl.SSLSocket;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
 import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
+import org.apache.hadoop.io.IOUtils;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.thrift.TConfiguration;
 import org.apache.thrift.TException;
@@ -31,7 +32,6 @@ import org.apache.thrift.transport.TIOStreamTransport;
 import org.apache.thrift.transport.TSaslClientTransport;
 import org.apache.thrift.transport.TTransport;
 import org.apache.thrift.transport.TTransportException;
-import org.jspecify.annotations.Nullable;
 
 /** One open Thrift connection to a metastore server. Used by one thread at a time. */
 final class MetastoreConnection implements AutoCloseable {
@@ -172,7 +172,7 @@ final class MetastoreConnection implements AutoCloseable {
                   stream.getInputStream(), socket, timeoutMillis, shouldGiveUp)),
           new BufferedOutputStream(stream.getOutputStream()));
     } catch (IOException e) {
-      close(socket);
+      IOUtils.closeSocket(socket);
       throw new TTransportException(TTransportException.NOT_OPEN, e);
     }
   }
@@ -227,16 +227,6 @@ final class MetastoreConnection implements AutoCloseable {
           }
         }
       }
-    }
-  }
-
-  private static void close(@Nullable Socket socket) {
-    try {
-      if (socket != null) {
-        socket.close();
-      }
-    } catch (IOException e) {
-      // Ignored: the caller reports the connection failure, which is more useful.
     }
   }
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -74,104 +74,72 @@ record ThriftConstraints(MetastoreClient client) {
         });
   }
 
-  private static MetastoreCall<Boolean> addCall(TableName table, Constraint constraint, int count) {
-    List<Part> parts =
-        IntStream.range(0, count).mapToObj(i -> new Part(table, constraint, i)).toList();
+  /** Sends an entry for each column. Keys are never enforced, and nothing is validated. */
+  private static MetastoreCall<Boolean> addCall(TableName owner, Constraint constraint, int count) {
+    String db = owner.database();
+    String table = owner.table();
+    String name = constraint.name().isEmpty() ? null : constraint.name();
+    String text = constraint.expression().orElse(null);
+    String first = constraint.columns().stream().findFirst().orElse(null);
+    List<String> columns = constraint.columns();
+    boolean enabled = constraint.enabled();
+    boolean rely = constraint.rely();
+    IntFunction<SQLPrimaryKey> primary =
+        i -> {
+          var key = new SQLPrimaryKey(db, table, columns.get(i), i + 1, name, false, false, rely);
+          key.setCatName(CATALOG);
+          return key;
+        };
+    IntFunction<SQLForeignKey> foreign =
+        i -> {
+          TableName parent = constraint.referencedTable().orElseThrow();
+          var key =
+              new SQLForeignKey(
+                  parent.database(),
+                  parent.table(),
+                  constraint.referencedColumns().get(i),
+                  db,
+                  table,
+                  columns.get(i),
+                  i + 1,
+                  0,
+                  0,
+                  name,
+                  null,
+                  false,
+                  false,
+                  rely);
+          key.setCatName(CATALOG);
+          return key;
+        };
+    IntFunction<SQLUniqueConstraint> unique =
+        i ->
+            new SQLUniqueConstraint(
+                CATALOG, db, table, columns.get(i), i + 1, name, false, false, rely);
+    IntFunction<SQLNotNullConstraint> notNull =
+        i ->
+            new SQLNotNullConstraint(
+                CATALOG, db, table, columns.get(i), name, enabled, false, rely);
+    IntFunction<SQLDefaultConstraint> value =
+        _ -> new SQLDefaultConstraint(CATALOG, db, table, first, text, name, enabled, false, rely);
+    IntFunction<SQLCheckConstraint> check =
+        _ -> new SQLCheckConstraint(CATALOG, db, table, first, text, name, enabled, false, rely);
     return MetastoreCall.of(c -> {
       switch (constraint.kind()) {
-        case PRIMARY_KEY ->
-            c.add_primary_key(new AddPrimaryKeyRequest(map(parts, Part::primaryKey)));
-        case FOREIGN_KEY ->
-            c.add_foreign_key(new AddForeignKeyRequest(map(parts, Part::foreignKey)));
-        case UNIQUE ->
-            c.add_unique_constraint(new AddUniqueConstraintRequest(map(parts, Part::unique)));
+        case PRIMARY_KEY -> c.add_primary_key(new AddPrimaryKeyRequest(map(count, primary)));
+        case FOREIGN_KEY -> c.add_foreign_key(new AddForeignKeyRequest(map(count, foreign)));
+        case UNIQUE -> c.add_unique_constraint(new AddUniqueConstraintRequest(map(count, unique)));
         case NOT_NULL ->
-            c.add_not_null_constraint(new AddNotNullConstraintRequest(map(parts, Part::notNull)));
+            c.add_not_null_constraint(new AddNotNullConstraintRequest(map(count, notNull)));
         case DEFAULT ->
-            c.add_default_constraint(new AddDefaultConstraintRequest(map(parts, Part::value)));
-        case CHECK ->
-            c.add_check_constraint(new AddCheckConstraintRequest(map(parts, Part::check)));
+            c.add_default_constraint(new AddDefaultConstraintRequest(map(count, value)));
+        case CHECK -> c.add_check_constraint(new AddCheckConstraintRequest(map(count, check)));
       }
     });
   }
 
-  private static <T> List<T> map(List<Part> parts, Function<Part, T> toEntry) {
-    return parts.stream().map(toEntry).toList();
-  }
-
-  /**
-   * The entry for one column of a constraint. Keys are never enforced, and nothing is validated.
-   */
-  private static final class Part {
-    private final Constraint constraint;
-    private final String database;
-    private final String table;
-    private final @Nullable String column;
-    private final @Nullable String name;
-    private final int position;
-    private final boolean enabled;
-    private final boolean rely;
-
-    Part(TableName owner, Constraint constraint, int index) {
-      this.constraint = constraint;
-      this.database = owner.database();
-      this.table = owner.table();
-      this.column = constraint.columns().isEmpty() ? null : constraint.columns().get(index);
-      this.name = constraint.name().isEmpty() ? null : constraint.name();
-      this.position = index + 1;
-      this.enabled = constraint.enabled();
-      this.rely = constraint.rely();
-    }
-
-    SQLPrimaryKey primaryKey() {
-      var key = new SQLPrimaryKey(database, table, column, position, name, false, false, rely);
-      key.setCatName(CATALOG);
-      return key;
-    }
-
-    SQLForeignKey foreignKey() {
-      TableName parent = constraint.referencedTable().orElseThrow();
-      String parentColumn = constraint.referencedColumns().get(position - 1);
-      var key =
-          new SQLForeignKey(
-              parent.database(),
-              parent.table(),
-              parentColumn,
-              database,
-              table,
-              column,
-              position,
-              0,
-              0,
-              name,
-              null,
-              false,
-              false,
-              rely);
-      key.setCatName(CATALOG);
-      return key;
-    }
-
-    SQLUniqueConstraint unique() {
-      return new SQLUniqueConstraint(
-          CATALOG, database, table, column, position, name, false, false, rely);
-    }
-
-    SQLNotNullConstraint notNull() {
-      return new SQLNotNullConstraint(CATALOG, database, table, column, name, enabled, false, rely);
-    }
-
-    SQLDefaultConstraint value() {
-      String value = constraint.expression().orElseThrow();
-      return new SQLDefaultConstraint(
-          CATALOG, database, table, column, value, name, enabled, false, rely);
-    }
-
-    SQLCheckConstraint check() {
-      String check = constraint.expression().orElseThrow();
-      return new SQLCheckConstraint(
-          CATALOG, database, table, column, check, name, enabled, false, rely);
-    }
+  private static <T> List<T> map(int count, IntFunction<T> toEntry) {
+    return IntStream.range(0, count).mapToObj(toEntry).toList();
   }
 
   void drop(TableName table, String name) {
@@ -380,9 +348,7 @@ record ThriftConstraints(MetastoreClient client) {
     }
 
     private static List<String> concatenate(List<String> first, List<String> second) {
-      List<String> all = new ArrayList<>(first);
-      all.addAll(second);
-      return all;
+      return Stream.concat(first.stream(), second.stream()).toList();
     }
 
     List<Constraint> constraints() {

@@ -185,7 +185,7 @@ public final class ConstraintKeeper {
       note.affected().stream()
           .map(each -> each.constraint().kind())
           .distinct()
-          .forEach(store::requireAddable);
+          .forEach(router.metastore()::requireAddable);
       journal.orElseThrow().write(note);
     }
     return note;

@@ -79,10 +79,6 @@ public final class ConstraintStore {
     return NAME_SUFFIX.matcher(storedName).replaceFirst("");
   }
 
-  void requireAddable(Constraint.Kind kind) {
-    router.metastore().requireAddable(kind);
-  }
-
   static NyalaException duplicateNameError(TableName table, String name) {
     return HiveErrors.ddlTaskError(
         ErrorCode.DDL_FAILED,

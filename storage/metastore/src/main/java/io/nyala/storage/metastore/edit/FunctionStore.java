@@ -10,7 +10,6 @@ import io.nyala.spi.function.ResourceKind;
 import io.nyala.spi.function.ResourceLocation;
 import io.nyala.storage.metastore.model.StoredFunction;
 import io.nyala.storage.metastore.source.CatalogRouter;
-import io.nyala.storage.metastore.source.ExternalCatalogs;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -31,17 +30,14 @@ import org.apache.hadoop.hive.metastore.api.ResourceUri;
  * authorized the request. Nothing is cached. Thread-safe; blocks on the metastore.
  */
 public final class FunctionStore {
-  private static final long MILLIS_PER_SECOND = 1000;
 
   private final CatalogRouter router;
-  private final ExternalCatalogs externalCatalogs;
   private final InstantSource clock;
   private final Cache<String, List<String>> namesByDatabase =
       Caffeine.newBuilder().expireAfterWrite(Duration.ofSeconds(10)).maximumSize(10_000).build();
 
   public FunctionStore(CatalogRouter router, InstantSource clock) {
     this.router = router;
-    this.externalCatalogs = router.externalCatalogs();
     this.clock = clock;
   }
 
@@ -82,7 +78,7 @@ public final class FunctionStore {
    * @throws NyalaException FUNCTION_FAILED if a function of that name exists
    */
   public void create(StoredFunction newFunction) {
-    externalCatalogs.requireInMetastore(newFunction.database(), "CREATE FUNCTION");
+    router.externalCatalogs().requireInMetastore(newFunction.database(), "CREATE FUNCTION");
     List<ResourceUri> resources = new ArrayList<>();
     newFunction.jars().forEach(jar -> resources.add(new ResourceUri(ResourceType.JAR, jar)));
     for (ResourceLocation file : newFunction.files()) {
@@ -95,7 +91,7 @@ public final class FunctionStore {
             newFunction.className(),
             newFunction.owner(),
             PrincipalType.USER,
-            (int) (clock.millis() / MILLIS_PER_SECOND),
+            (int) clock.instant().getEpochSecond(),
             FunctionType.JAVA,
             resources);
     function.setCatName("hive");

@@ -6,11 +6,13 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.Backoff;
 import io.nyala.storage.hdfs.ParallelCalls;
 import io.nyala.storage.metastore.cache.MetastoreCatalog;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
 import io.nyala.storage.metastore.statistics.StatisticsDelta;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
+import io.nyala.storage.metastore.store.Batches;
 import io.nyala.storage.metastore.store.MetastoreErrors;
 import io.nyala.storage.metastore.store.TableStore;
 import io.nyala.storage.statistics.ColumnSummary;
@@ -24,8 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import org.apache.hadoop.hive.metastore.api.ColumnStatistics;
 import org.apache.hadoop.hive.metastore.api.ColumnStatisticsDesc;
@@ -173,18 +173,10 @@ public final class StatisticsWriter {
         // If two concurrent changes add the same parameter, the metastore's backing database
         // rejects one of them.
         LOG.info("Cannot store the statistics of table {}; retrying: {}", name, e.getMessage());
-        pauseBeforeRetry(attempt);
+        // The pause is random, so that the writers do not collide again.
+        var _ = Backoff.tryPause(ThreadLocalRandom.current().nextLong(20L << attempt));
       }
     }
-  }
-
-  /**
-   * Pauses for a random time before a retry, so that concurrent writers of the same table do not
-   * collide again.
-   */
-  private static void pauseBeforeRetry(int attempt) {
-    LockSupport.parkNanos(
-        TimeUnit.MILLISECONDS.toNanos(ThreadLocalRandom.current().nextLong(20L << attempt)));
   }
 
   /** Marks the row counts of partitions as unknown. The stored sizes are kept as estimates. */
@@ -278,7 +270,8 @@ public final class StatisticsWriter {
       }
     }
     TableStore store = catalog.router().storeOf(table.name());
-    for (List<ColumnStatistics> batch : splitIntoBatches(updates)) {
+    int widest = updates.stream().mapToInt(ColumnStatistics::getStatsObjSize).max().orElse(1);
+    for (var batch : Batches.of(updates, Math.max(1, COLUMN_STATISTICS_PER_CALL / widest))) {
       if (batch.size() == 1 || !store.tryStoreStatistics(table.name(), batch)) {
         parallelCalls.forEach(batch, each -> store.storeStatistics(table.name(), each));
       }
@@ -319,23 +312,5 @@ public final class StatisticsWriter {
       description.setPartName(partition);
     }
     return new ColumnStatistics(description, objects);
-  }
-
-  /**
-   * Splits statistics into batches, in the same order, so that no message to the metastore becomes
-   * too long.
-   */
-  private static List<List<ColumnStatistics>> splitIntoBatches(List<ColumnStatistics> statistics) {
-    List<List<ColumnStatistics>> batches = new ArrayList<>();
-    int columns = COLUMN_STATISTICS_PER_CALL;
-    for (ColumnStatistics each : statistics) {
-      columns += each.getStatsObjSize();
-      if (columns > COLUMN_STATISTICS_PER_CALL) {
-        columns = each.getStatsObjSize();
-        batches.add(new ArrayList<>());
-      }
-      batches.get(batches.size() - 1).add(each);
-    }
-    return batches;
   }
 }

@@ -355,11 +355,7 @@ public final class TableEditor {
 
   /** Implements ALTER TABLE … TOUCH: records the time of a change and changes nothing else. */
   public void recordModificationTime(TableName name, String user, List<String> partitions) {
-    if (partitions.isEmpty()) {
-      alterTable(name, user, table -> {});
-    } else {
-      alterPartitions(name, user, partitions, partition -> {});
-    }
+    alterStorage(name, user, partitions, storage -> {});
   }
 
   /**

@@ -3,7 +3,6 @@ package io.nyala.storage.metastore.event;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.metastore.store.EventLog;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -32,8 +31,8 @@ import org.slf4j.LoggerFactory;
  *       its database is restored from a backup
  * </ul>
  *
- * If a condition fails, {@link #hasReportedAllChanges} returns false, and cached metadata expires
- * by age. {@link #poll} is called by one thread; the other methods are thread-safe.
+ * If a condition fails, {@link #isFollowingLog()} returns false, and cached metadata expires by
+ * age. {@link #poll} is called by one thread; the other methods are thread-safe.
  */
 public final class NotificationLogFollower {
   /** Longest wait for a poll of the notification log. One hanging server can delay a poll. */
@@ -44,7 +43,6 @@ public final class NotificationLogFollower {
   private static final long UNKNOWN_EVENT_ID = -1;
 
   private final EventLog log;
-  private final Supplier<Optional<String>> missingEventsReason;
   private final Consumer<NotificationEvent> listener;
   private final Runnable onEventsMissed;
   private final long retryDelayNanos;
@@ -83,30 +81,24 @@ public final class NotificationLogFollower {
   /**
    * Creates a follower that has read no event yet.
    *
-   * @param missingEventsReason returns the reason why events may be missing, or empty if every
-   *     metastore server writes events
    * @param onEventsMissed called when events may have been missed
    * @param retryDelayNanos how long to wait before reading the log again after it was found
    *     unreliable
    */
   public NotificationLogFollower(
       EventLog log,
-      Supplier<Optional<String>> missingEventsReason,
       Consumer<NotificationEvent> listener,
       Runnable onEventsMissed,
       long retryDelayNanos) {
     this.log = log;
-    this.missingEventsReason = missingEventsReason;
     this.listener = listener;
     this.onEventsMissed = onEventsMissed;
     this.retryDelayNanos = retryDelayNanos;
   }
 
-  /**
-   * Returns whether the listener has received every change that is older than {@code maxAgeNanos}.
-   */
-  public boolean hasReportedAllChanges(long maxAgeNanos) {
-    return isFollowingLog && System.nanoTime() - lastSuccessfulPollNanos <= maxAgeNanos;
+  /** Returns whether the latest poll has succeeded. */
+  public boolean isFollowingLog() {
+    return isFollowingLog;
   }
 
   /**
@@ -134,7 +126,7 @@ public final class NotificationLogFollower {
     }
     try {
       long pollStartNanos = System.nanoTime();
-      Optional<String> reason = missingEventsReason.get();
+      Optional<String> reason = log.whyEventsMayBeMissing();
       if (reason.isEmpty()) {
         reason = readNewEvents();
       }
@@ -162,7 +154,7 @@ public final class NotificationLogFollower {
    * @param poller the thread that calls {@link #poll}
    */
   public boolean awaitChangesBefore(long nanos, ExecutorService poller) {
-    if (hasReportedAllChanges(Long.MAX_VALUE) && !hasReportedChangesBefore(nanos)) {
+    if (isFollowingLog && !hasReportedChangesBefore(nanos)) {
       try {
         poller
             .submit(() -> {
@@ -248,7 +240,7 @@ public final class NotificationLogFollower {
       long before = lastEventId;
       for (NotificationEvent event : events) {
         if (!isContinuityChecked && event.getEventId() == lastEventId) {
-          if (!isSameEvent(event, previousEvent)) {
+          if (!event.equals(previousEvent)) {
             return false;
           }
         } else if (event.getEventId() == lastEventId + 1) {
@@ -265,14 +257,5 @@ public final class NotificationLogFollower {
       }
     }
     return true;
-  }
-
-  private static boolean isSameEvent(NotificationEvent event, @Nullable NotificationEvent other) {
-    return other != null
-        && event.getEventTime() == other.getEventTime()
-        && Objects.equals(event.getEventType(), other.getEventType())
-        && Objects.equals(event.getDbName(), other.getDbName())
-        && Objects.equals(event.getTableName(), other.getTableName())
-        && Objects.equals(event.getMessage(), other.getMessage());
   }
 }

@@ -529,11 +529,8 @@ public final class MetastoreLocks implements AutoCloseable {
    * @param database empty for all databases
    * @param table a table of the database; empty for all tables
    */
-  public List<LockDetail> list(Optional<String> database, Optional<String> table) {
-    if (!isLockingEnabled) {
-      return List.of();
-    }
-    return store.locks(database, table).stream().map(LockDetail::of).toList();
+  public List<ShowLocksResponseElement> list(Optional<String> database, Optional<String> table) {
+    return isLockingEnabled ? store.locks(database, table) : List.of();
   }
 
   @Override

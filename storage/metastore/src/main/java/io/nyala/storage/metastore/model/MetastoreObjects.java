@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.commons.lang3.math.NumberUtils;
 import org.apache.hadoop.hive.metastore.api.CreationMetadata;
 import org.apache.hadoop.hive.metastore.api.Database;
 import org.apache.hadoop.hive.metastore.api.DatabaseType;
@@ -167,12 +168,7 @@ public final class MetastoreObjects {
     }
     List<String> bucketColumns =
         descriptor.getBucketCols().stream().map(column -> column.toLowerCase(Locale.ROOT)).toList();
-    int version;
-    try {
-      version = Integer.parseInt(parameters.getOrDefault("bucketing_version", "1"));
-    } catch (NumberFormatException e) {
-      version = 0;
-    }
+    int version = NumberUtils.toInt(parameters.getOrDefault("bucketing_version", "1"), 0);
     return Optional.of(
         new BucketSpec(bucketColumns, sortColumns, descriptor.getNumBuckets(), version));
   }

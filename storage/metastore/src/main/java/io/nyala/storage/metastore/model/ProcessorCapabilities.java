@@ -44,34 +44,18 @@ public final class ProcessorCapabilities {
   private ProcessorCapabilities() {}
 
   /**
-   * Checks that the access type of a table allows reading its rows.
-   *
-   * @throws NyalaException NOT_SUPPORTED
-   */
-  public static void requireReadable(Table table) {
-    rejectAccessType(table, ACCESSTYPE_WRITEONLY, "read");
-  }
-
-  /**
-   * Checks that the access type of a table allows writing its rows.
-   *
-   * @throws NyalaException NOT_SUPPORTED
-   */
-  public static void requireWritable(Table table) {
-    rejectAccessType(table, ACCESSTYPE_READONLY, "written");
-  }
-
-  /**
-   * Throws if the table's access type is NONE or {@code insufficientAccessType}. Views and
+   * Throws NOT_SUPPORTED unless a table's access type allows reading or writing its rows. Views and
    * materialized views are not checked. The access type of a view never allows writing, and only
    * describes how Hive maintains the view.
    */
-  private static void rejectAccessType(Table table, byte insufficientAccessType, String verb) {
+  public static void requireAccess(Table table, boolean isWrite) {
     boolean view =
         TableKind.VIRTUAL_VIEW.name().equals(table.getTableType())
             || TableKind.MATERIALIZED_VIEW.name().equals(table.getTableType());
     byte access = table.getAccessType();
-    if (!view && (access == ACCESSTYPE_NONE || access == insufficientAccessType)) {
+    if (!view
+        && (access == ACCESSTYPE_NONE
+            || access == (isWrite ? ACCESSTYPE_READONLY : ACCESSTYPE_WRITEONLY))) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Table "
@@ -79,7 +63,7 @@ public final class ProcessorCapabilities {
               + "."
               + table.getTableName()
               + " cannot be "
-              + verb
+              + (isWrite ? "written" : "read")
               + ": the metastore requires capabilities that Nyala does not have. Use a query engine"
               + " that has the capabilities listed in the table property OBJCAPABILITIES");
     }

@@ -121,9 +121,7 @@ public final class CatalogRouter {
   }
 
   private Optional<CatalogSource> overlayOf(TableName table) {
-    return CatalogOverlay.ofThread()
-        .filter(overlay -> overlay.covers(table))
-        .map(overlay -> overlay.over(this));
+    return overlay().filter(overlay -> overlay.covers(table)).map(CatalogSource.class::cast);
   }
 
   private CatalogSource storedSourceByName(TableName table) {

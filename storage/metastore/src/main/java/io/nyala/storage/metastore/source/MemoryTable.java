@@ -61,12 +61,8 @@ final class MemoryTable {
   }
 
   String nameOf(Partition partition) {
-    return nameOf(partition.getValues());
-  }
-
-  String nameOf(List<String> values) {
-    return PartitionNames.buildName(
-        definition.getPartitionKeys().stream().map(FieldSchema::getName).toList(), values);
+    List<String> keys = definition.getPartitionKeys().stream().map(FieldSchema::getName).toList();
+    return PartitionNames.buildName(keys, partition.getValues());
   }
 
   List<String> partitionNames() {

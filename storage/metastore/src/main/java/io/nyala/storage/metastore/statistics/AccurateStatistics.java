@@ -1,13 +1,12 @@
 package io.nyala.storage.metastore.statistics;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.hive.metastore.api.SerDeInfo;
 import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
@@ -25,7 +24,7 @@ public record AccurateStatistics(boolean isRowCountAccurate, Set<String> columns
   /** The name of the parameter. The parameter's value is a JSON object. */
   public static final String PARAMETER_NAME = "COLUMN_STATS_ACCURATE";
 
-  private static final JsonFactory JSON = new JsonFactory();
+  private static final ObjectMapper JSON = new ObjectMapper();
   private static final String BASIC_STATS_FIELD = "BASIC_STATS";
   private static final String COLUMN_STATS_FIELD = "COLUMN_STATS";
 
@@ -56,28 +55,23 @@ public record AccurateStatistics(boolean isRowCountAccurate, Set<String> columns
    * parameter is missing or cannot be parsed, no statistics are considered accurate.
    */
   public static AccurateStatistics of(Map<String, String> parameters) {
-    boolean basic = false;
-    Set<String> columns = new HashSet<>();
-    try (JsonParser in = JSON.createParser(parameters.getOrDefault(PARAMETER_NAME, "{}"))) {
-      int depth = 0;
-      boolean isInColumnSection = false;
-      for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
-        if (token == JsonToken.START_OBJECT) {
-          depth++;
-          isInColumnSection = depth == 2 && COLUMN_STATS_FIELD.equals(in.currentName());
-        } else if (token == JsonToken.END_OBJECT) {
-          depth--;
-        } else if (token.isScalarValue() && in.getText().equalsIgnoreCase("true")) {
-          if (depth == 1 && BASIC_STATS_FIELD.equals(in.currentName())) {
-            basic = true;
-          } else if (depth == 2 && isInColumnSection) {
-            columns.add(in.currentName());
-          }
-        }
-      }
-      return new AccurateStatistics(basic, basic ? columns : Set.of());
+    try {
+      JsonNode marks = JSON.readTree(parameters.getOrDefault(PARAMETER_NAME, "{}"));
+      boolean basic = isTrue(marks.path(BASIC_STATS_FIELD));
+      Set<String> columns =
+          marks
+              .path(COLUMN_STATS_FIELD)
+              .propertyStream()
+              .filter(mark -> basic && isTrue(mark.getValue()))
+              .map(Map.Entry::getKey)
+              .collect(Collectors.toSet());
+      return new AccurateStatistics(basic, columns);
     } catch (IOException e) {
       return new AccurateStatistics(false, Set.of());
     }
+  }
+
+  private static boolean isTrue(JsonNode mark) {
+    return mark.asText().equalsIgnoreCase("true");
   }
 }

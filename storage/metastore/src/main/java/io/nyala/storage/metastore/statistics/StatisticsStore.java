@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.apache.commons.lang3.math.NumberUtils;
 import org.apache.hadoop.hive.metastore.api.AggrStats;
 import org.apache.hadoop.hive.metastore.api.ColumnStatisticsObj;
 import org.apache.thrift.TException;
@@ -106,16 +107,8 @@ public final class StatisticsStore {
   }
 
   private static OptionalLong parseNumber(Map<String, String> parameters, String key) {
-    String text = parameters.get(key);
-    if (text == null) {
-      return OptionalLong.empty();
-    }
-    try {
-      long value = Long.parseLong(text);
-      return value < 0 ? OptionalLong.empty() : OptionalLong.of(value);
-    } catch (NumberFormatException e) {
-      return OptionalLong.empty();
-    }
+    long value = NumberUtils.toLong(parameters.getOrDefault(key, "-1"), -1);
+    return value < 0 ? OptionalLong.empty() : OptionalLong.of(value);
   }
 
   /**
@@ -157,10 +150,8 @@ public final class StatisticsStore {
    * Returns the column statistics that are stored with the table itself, and not its partitions.
    */
   public Map<String, ColumnSummary> tableLevelColumnStatistics(TableSnapshot table) {
-    return HiveColumnStatistics.fromHive(
-        table.allColumns(),
-        fetchTableStatistics(table, table.columns().stream().map(Column::name).toList()),
-        rowCount(table.parameters()).orElse(0));
+    List<String> columns = table.columns().stream().map(Column::name).toList();
+    return fetchTableStatistics(table, columns, rowCount(table.parameters()).orElse(0));
   }
 
   /**
@@ -194,9 +185,10 @@ public final class StatisticsStore {
     addMissing.accept(store::impalaStatistics);
   }
 
-  private List<ColumnStatisticsObj> fetchTableStatistics(
-      TableSnapshot table, List<String> columns) {
-    return router.storeOf(table.name()).tableStatistics(table.name(), columns);
+  private Map<String, ColumnSummary> fetchTableStatistics(
+      TableSnapshot table, List<String> columns, long rows) {
+    var stored = router.storeOf(table.name()).tableStatistics(table.name(), columns);
+    return HiveColumnStatistics.fromHive(table.allColumns(), stored, rows);
   }
 
   /**
@@ -210,10 +202,7 @@ public final class StatisticsStore {
     Map<String, Map<String, ColumnSummary>> result = new HashMap<>();
 
     if (!table.isPartitioned()) {
-      result.put(
-          "",
-          HiveColumnStatistics.fromHive(
-              table.allColumns(), fetchTableStatistics(table, columns), rows.getOrDefault("", 0L)));
+      result.put("", fetchTableStatistics(table, columns, rows.getOrDefault("", 0L)));
       return result;
     }
     router

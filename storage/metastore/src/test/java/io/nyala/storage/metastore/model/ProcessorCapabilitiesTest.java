@@ -21,9 +21,9 @@ final class ProcessorCapabilitiesTest {
     Table table = new Table();
     table.setTableType(kind);
     table.setAccessType(accessType);
-    assertThat(catchThrowable(() -> ProcessorCapabilities.requireReadable(table)) == null)
+    assertThat(catchThrowable(() -> ProcessorCapabilities.requireAccess(table, false)) == null)
         .isEqualTo(readable);
-    assertThat(catchThrowable(() -> ProcessorCapabilities.requireWritable(table)) == null)
+    assertThat(catchThrowable(() -> ProcessorCapabilities.requireAccess(table, true)) == null)
         .isEqualTo(writable);
   }
 }

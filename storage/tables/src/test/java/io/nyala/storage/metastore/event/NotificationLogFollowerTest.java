@@ -8,8 +8,10 @@ import io.nyala.storage.metastore.InMemoryMetastore;
 import io.nyala.storage.metastore.MetastoreFixture;
 import io.nyala.storage.metastore.cache.MetastoreCatalog;
 import io.nyala.storage.metastore.client.MetastoreClient;
-import io.nyala.storage.metastore.client.NotificationLogCheck;
 import io.nyala.storage.metastore.client.ThriftMetastore;
+import io.nyala.storage.metastore.store.EventLog;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,31 +26,26 @@ import org.junit.jupiter.api.Test;
 class NotificationLogFollowerTest {
   private static final String LISTENER =
       "org.example.Other, org.apache.hive.hcatalog.listener.DbNotificationListener";
-  private static final long HOUR = 3_600_000_000_000L;
 
   private final List<String> seen = new ArrayList<>();
   private InMemoryMetastore metastore;
   private MetastoreClient client;
-  private NotificationLogCheck listeners;
+  private EventLog log;
   private NotificationLogFollower follower;
 
   @BeforeEach
   void start() throws Exception {
     metastore = new InMemoryMetastore("/warehouse");
     client = metastore.connect();
-    listeners = client.newNotificationLogCheck();
+    log = new ThriftMetastore(client).events();
     follower =
         new NotificationLogFollower(
-            new ThriftMetastore(client).events(),
-            listeners::whyEventsMayBeMissing,
-            event -> seen.add(event.getTableName()),
-            () -> seen.add("everything"),
-            0);
+            log, event -> seen.add(event.getTableName()), () -> seen.add("everything"), 0);
   }
 
   @AfterEach
   void stop() {
-    listeners.close();
+    log.close();
     client.close();
     metastore.close();
   }
@@ -80,10 +77,10 @@ class NotificationLogFollowerTest {
   @Test
   void aMetastoreWithoutListenerIsNotFollowed() {
     assertThat(poll()).isEmpty();
-    assertThat(follower.hasReportedAllChanges(HOUR)).isFalse();
+    assertThat(follower.isFollowingLog()).isFalse();
     metastore.listeners("org.example.Other");
     poll();
-    assertThat(follower.hasReportedAllChanges(HOUR)).isFalse();
+    assertThat(follower.isFollowingLog()).isFalse();
   }
 
   @Test
@@ -91,14 +88,14 @@ class NotificationLogFollowerTest {
     metastore.listeners(LISTENER);
     create("before");
     assertThat(poll()).containsExactly("everything");
-    assertThat(follower.hasReportedAllChanges(HOUR)).isTrue();
+    assertThat(follower.isFollowingLog()).isTrue();
     create("a");
     create("b");
     assertThat(poll()).containsExactly("a", "b");
     assertThat(poll()).isEmpty();
     create("c");
     assertThat(poll()).containsExactly("c");
-    assertThat(follower.hasReportedAllChanges(HOUR)).isTrue();
+    assertThat(follower.isFollowingLog()).isTrue();
   }
 
   @Test
@@ -108,10 +105,10 @@ class NotificationLogFollowerTest {
     metastore.listeners("");
     create("unseen");
     poll();
-    assertThat(follower.hasReportedAllChanges(HOUR)).isFalse();
+    assertThat(follower.isFollowingLog()).isFalse();
     metastore.listeners(LISTENER);
     assertThat(poll()).as("what changed meanwhile is in no event").containsExactly("everything");
-    assertThat(follower.hasReportedAllChanges(HOUR)).isTrue();
+    assertThat(follower.isFollowingLog()).isTrue();
   }
 
   @Test
@@ -128,7 +125,7 @@ class NotificationLogFollowerTest {
     create("d");
     create("e");
     assertThat(poll()).as("ids that are used again").containsExactly("everything");
-    assertThat(follower.hasReportedAllChanges(HOUR)).isTrue();
+    assertThat(follower.isFollowingLog()).isTrue();
   }
 
   @Test
@@ -155,29 +152,37 @@ class NotificationLogFollowerTest {
     metastore.listeners(LISTENER);
     create("a");
     poll();
+    InvocationHandler hidesProblems =
+        (_, method, arguments) ->
+            method.getName().equals("whyEventsMayBeMissing")
+                ? Optional.empty()
+                : method.invoke(log, arguments);
     NotificationLogFollower deceived =
         new NotificationLogFollower(
-            new ThriftMetastore(client).events(),
-            Optional::empty,
+            (EventLog)
+                Proxy.newProxyInstance(
+                    EventLog.class.getClassLoader(),
+                    new Class<?>[] {EventLog.class},
+                    hidesProblems),
             event -> {},
             () -> seen.add("everything"),
             0);
     deceived.poll();
     alter(deceived, "a");
     deceived.poll();
-    assertThat(deceived.hasReportedAllChanges(HOUR)).isTrue();
+    assertThat(deceived.isFollowingLog()).isTrue();
     metastore.listeners("");
     alter(deceived, "a");
     deceived.poll();
-    assertThat(deceived.hasReportedAllChanges(HOUR)).isFalse();
+    assertThat(deceived.isFollowingLog()).isFalse();
     deceived.poll();
-    assertThat(deceived.hasReportedAllChanges(HOUR)).as("silent still").isFalse();
+    assertThat(deceived.isFollowingLog()).as("silent still").isFalse();
     metastore.listeners(LISTENER);
     create("b");
     seen.clear();
     deceived.poll();
     assertThat(seen).containsExactly("everything");
-    assertThat(deceived.hasReportedAllChanges(HOUR)).isTrue();
+    assertThat(deceived.isFollowingLog()).isTrue();
   }
 
   private void alter(NotificationLogFollower follower, String table) {
@@ -217,8 +222,7 @@ class NotificationLogFollowerTest {
     metastore.listeners(LISTENER);
     NotificationLogFollower failing =
         new NotificationLogFollower(
-            new ThriftMetastore(client).events(),
-            Optional::empty,
+            log,
             event -> {
               throw new IllegalStateException("unreadable event");
             },
@@ -227,9 +231,9 @@ class NotificationLogFollowerTest {
     failing.poll();
     create("a");
     failing.poll();
-    assertThat(failing.hasReportedAllChanges(HOUR)).isFalse();
+    assertThat(failing.isFollowingLog()).isFalse();
     failing.poll();
     assertThat(seen).containsExactly("everything", "everything");
-    assertThat(failing.hasReportedAllChanges(HOUR)).isTrue();
+    assertThat(failing.isFollowingLog()).isTrue();
   }
 }
