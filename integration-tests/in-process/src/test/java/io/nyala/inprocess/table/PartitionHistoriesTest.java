@@ -144,6 +144,17 @@ final class PartitionHistoriesTest {
     assertRowsSurviveCopies(table, "[[1, é, 1], [2, null, 1], [3, longer , 1], [4, a  , 2]]");
   }
 
+  @ParameterizedTest
+  @CsvSource({"table", "temporary table"})
+  void cascadeChangesTheColumnsOfPartitions(String kind) {
+    String table = "cascaded_" + kind.replace(' ', '_');
+    admin.run(
+        "create %s %s (s char(3)) partitioned by (p int) stored as textfile".formatted(kind, table),
+        "insert into " + table + " values ('a', 1)",
+        "alter table " + table + " change s s string cascade");
+    assertThat(admin.rows("select concat(s, '|') from " + table)).hasToString("[[a  |]]");
+  }
+
   @Test
   void statisticsOfAnEarlierTypeAreIgnored() {
     admin.run(

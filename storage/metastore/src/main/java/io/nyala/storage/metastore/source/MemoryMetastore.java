@@ -110,7 +110,15 @@ public abstract class MemoryMetastore implements TableStore {
     }
     var _ = options.describe().apply(before, edited);
     synchronized (this) {
-      replace(name, toChange(name), edited.deepCopy(), options);
+      MemoryTable table = toChange(name);
+      replace(name, table, edited.deepCopy(), options);
+      List<FieldSchema> columns = edited.getSd().getCols();
+      if (options.flags().contains(AlterOptions.Flag.CASCADE)
+          && !columns.equals(before.getSd().getCols())) {
+        List<Partition> partitions = table.partitions(List.copyOf(table.partitions.keySet()));
+        partitions.forEach(partition -> partition.getSd().setCols(columns));
+        put(table, partitions);
+      }
     }
     return Optional.of(edited);
   }
