@@ -213,12 +213,14 @@ public final class HiveColumnStatistics {
     try {
       KllFloatsSketch sketch = KllFloatsSketch.heapify(MemorySegment.ofArray(bytes));
       long weight = 0;
-      for (var items = sketch.iterator(); items.next(); ) {
+      // Damaged offsets of levels can span billions of items.
+      int left = sketch.getNumRetained();
+      for (var items = sketch.iterator(); left >= 0 && items.next(); left--) {
         weight += items.getWeight();
       }
-      return weight == sketch.getN() ? sketch : null;
-    } catch (RuntimeException e) {
-      return null; // The library has no single exception for damaged bytes.
+      return left == 0 && weight == sketch.getN() ? sketch : null;
+    } catch (RuntimeException | AssertionError e) {
+      return null; // The library reports damage in many ways, also by assertions.
     }
   }
 

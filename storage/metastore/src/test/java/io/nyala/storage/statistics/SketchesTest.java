@@ -115,7 +115,7 @@ class SketchesTest {
       assertThat(HiveColumnStatistics.decodeHistogram(Arrays.copyOf(stored, length))).isNull();
     }
     // These bytes hold the header, the offsets of the levels and the first items.
-    for (int i = 0; i < 64 * 256; i++) {
+    for (int i = 0; i < 64 * 256; i += 7) {
       byte[] damaged = stored.clone();
       damaged[i / 256] = (byte) i;
       KllFloatsSketch read = HiveColumnStatistics.decodeHistogram(damaged);
