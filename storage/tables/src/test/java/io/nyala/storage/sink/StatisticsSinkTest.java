@@ -87,7 +87,8 @@ class StatisticsSinkTest {
     assertThat(ids.distinctCount()).isEqualTo(2);
     assertThat(ids.low()).isEqualTo(-4L);
     assertThat(ids.high()).isEqualTo(3L);
-    assertThat(ids.histogram().bucketBoundaries(1)).containsExactly(-4, 3);
+    assertThat(ids.histogram().getMinItem()).isEqualTo(-4f);
+    assertThat(ids.histogram().getMaxItem()).isEqualTo(3f);
     ColumnSummary names = one.get("name").merge(other.get("name"));
     assertThat(names.distinctCount()).isEqualTo(3);
     assertThat(names.maxLength()).isEqualTo(6);
