@@ -93,6 +93,53 @@ final class ForeignBucketChangesTest {
     assertFindsEachKey(table);
   }
 
+  /** The query that the manual gives for the check before a confirmation. */
+  private static String countMisplacedRows(String table, int buckets) {
+    return lab.observe(
+            "select count(*) from %s where (murmur_hash(x) & 2147483647) %% %d"
+                    .formatted(table, buckets)
+                + " <> cast(regexp_extract(input__file__name, '/(bucket_)?([0-9]+)[^/]*$', 2) as int)")
+        .outcome()
+        .text();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"count, ''", "type, ''", "count, default", "type, insert_only"})
+  void aQueryFindsTheRowsInWrongFiles(String change, String kind) throws Exception {
+    String table = "checked_" + change + kind;
+    int buckets = change.equals("count") ? 2 * BUCKETS : BUCKETS;
+    create(table, kind);
+    alterInHive(table, descriptor -> {});
+    assertThat(countMisplacedRows(table, BUCKETS)).isEqualTo("[[0]]");
+
+    alterInHive(
+        table,
+        descriptor -> {
+          descriptor.setNumBuckets(buckets);
+          descriptor.getCols().get(0).setType(change.equals("type") ? "bigint" : "int");
+        });
+    assertThat(countMisplacedRows(table, buckets)).matches("\\[\\[[1-9][0-9]*]]");
+
+    lab.run("insert overwrite table %s select * from %s".formatted(table, table));
+    assertThat(countMisplacedRows(table, buckets)).isEqualTo("[[0]]");
+    lab.run("alter table " + table + " set tblproperties ('nyala.buckets.verified'='true')");
+    assertFindsEachKey(table);
+    assertThat(openedFiles(table, "x = 1")).isEqualTo(1);
+  }
+
+  @Test
+  void aUserWithdrawsTheConfirmationAfterAChangeAndItsReversal() throws Exception {
+    create("reversed", "");
+    lab.run("alter table reversed set tblproperties ('nyala.buckets.verified'='true')");
+    alterInHive("reversed", descriptor -> descriptor.setNumBuckets(BUCKETS / 2));
+    lab.run("insert overwrite table reversed select * from numbers");
+    alterInHive("reversed", descriptor -> descriptor.setNumBuckets(BUCKETS));
+
+    lab.run("alter table reversed set tblproperties ('nyala.buckets.verified'='false')");
+
+    assertFindsEachKey("reversed");
+  }
+
   @Test
   void verifiedBucketsSurviveOtherChangesOfBothEngines() throws Exception {
     create("harmless", "");
