@@ -180,7 +180,8 @@ public final class CoordinatorStorage implements AutoCloseable {
             formats::readsOf,
             commitLog,
             new ReaderTransactions(locks),
-            ioPools.executorForHost(""));
+            ioPools.executorForHost(""),
+            config.write());
     catalog
         .metastore()
         .tablesByLocation()
@@ -236,7 +237,8 @@ public final class CoordinatorStorage implements AutoCloseable {
                 acidStatisticsWriter,
                 events,
                 parallel,
-                faults));
+                faults),
+            config.write());
     acidWriter.registerRecovery();
     MarkClaimResolver outcomes =
         new MarkClaimResolver(

@@ -1,7 +1,6 @@
 package io.nyala.spi.source;
 
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.type.DataType;
 import java.util.List;
 import java.util.OptionalInt;
@@ -80,14 +79,6 @@ public record AcidWrite(
 
   /** Position of {@code writeid}, the first field of ROW__ID, in {@link #CHANGE_COLUMNS}. */
   public static final int FIRST_ROW_ID_COLUMN = 2;
-
-  /** Returns the stride for a statement whose first writers need so many ids in the table. */
-  public static int strideFor(TableSnapshot table, int statementIds) {
-    return table.buckets().isPresent()
-            || "true".equalsIgnoreCase(table.parameters().get("writer.buckets"))
-        ? 0
-        : statementIds;
-  }
 
   @Override
   public String kind() {

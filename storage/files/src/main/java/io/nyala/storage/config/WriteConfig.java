@@ -3,6 +3,7 @@ package io.nyala.storage.config;
 import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.config.SiteConfiguration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Settings for writing the files of tables.
@@ -17,6 +18,7 @@ import java.util.List;
  *     partitions
  * @param maxWriterBufferBytes heap that the open files of one writer may hold together; above this
  *     limit, stripes are flushed before they are full
+ * @param writerBuckets the default of the table property {@link #WRITER_BUCKETS_PROPERTY}
  */
 public record WriteConfig(
     long orcStripeBytes,
@@ -24,7 +26,11 @@ public record WriteConfig(
     long parquetRowGroupBytes,
     String parquetCompression,
     int maxOpenFiles,
-    long maxWriterBufferBytes) {
+    long maxWriterBufferBytes,
+    boolean writerBuckets) {
+  /** Gives each writer of a full ACID table without buckets its own bucket number. */
+  public static final String WRITER_BUCKETS_PROPERTY = "writer.buckets";
+
   /** Lets the version of the site's Hive choose the compression. */
   static final String AUTO = "AUTO";
 
@@ -75,6 +81,11 @@ public record WriteConfig(
           "bytes",
           "Maximum heap that one writer uses for the buffers of all its open files."
               + " At this limit, the writer flushes stripes before they are full.");
+  private static final ConfigKey<Boolean> WRITER_BUCKETS =
+      ConfigKey.bool(
+          "nyala.storage.writer.buckets",
+          false,
+          "Default of the table property writer.buckets. If true, several threads for each partition write the overwrites, deleted keys and compactions of full ACID tables without buckets. Trino's UPDATE, DELETE and MERGE miss rows in such tables.");
 
   static final List<ConfigKey<?>> KEYS =
       List.of(
@@ -83,7 +94,8 @@ public record WriteConfig(
           PARQUET_ROW_GROUP_BYTES,
           PARQUET_COMPRESSION,
           MAX_OPEN_FILES,
-          MAX_WRITER_BUFFER_BYTES);
+          MAX_WRITER_BUFFER_BYTES,
+          WRITER_BUCKETS);
 
   static WriteConfig from(SiteConfiguration site) {
     return new WriteConfig(
@@ -92,6 +104,16 @@ public record WriteConfig(
         site.get(PARQUET_ROW_GROUP_BYTES),
         site.get(PARQUET_COMPRESSION),
         site.get(MAX_OPEN_FILES),
-        site.get(MAX_WRITER_BUFFER_BYTES));
+        site.get(MAX_WRITER_BUFFER_BYTES),
+        site.get(WRITER_BUCKETS));
+  }
+
+  /**
+   * Returns whether each writer of a table gets its own bucket number.
+   *
+   * @param property the table's {@link #WRITER_BUCKETS_PROPERTY}; null if the table has none
+   */
+  public boolean usesWriterBuckets(@Nullable String property) {
+    return property == null ? writerBuckets : Boolean.parseBoolean(property);
   }
 }

@@ -9,6 +9,7 @@ import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.AcidWrite;
 import io.nyala.storage.acid.AcidFileNames;
+import io.nyala.storage.config.WriteConfig;
 import io.nyala.storage.hdfs.ParallelCalls;
 import io.nyala.storage.metastore.cache.MetastoreCatalog;
 import io.nyala.storage.metastore.edit.AcidStatisticsWriter;
@@ -47,7 +48,7 @@ import java.util.stream.Collectors;
  * with higher ids are INSERTs. The statement then treats those INSERTs as later writes. Without
  * this exception, a steady stream of INSERTs would make the statement restart forever.
  */
-public record AcidWriter(WriterTransactions transactions, Services services) {
+public record AcidWriter(WriterTransactions transactions, Services services, WriteConfig config) {
 
   /**
    * The services that are needed to commit a write.
@@ -78,6 +79,12 @@ public record AcidWriter(WriterTransactions transactions, Services services) {
     boolean hasDynamicPartitions() {
       return table.isPartitioned() && partition.isEmpty();
     }
+  }
+
+  /** Returns the stride for a statement whose first writers need so many ids in the table. */
+  public int strideFor(TableSnapshot table, int statementIds) {
+    String property = table.parameters().get(WriteConfig.WRITER_BUCKETS_PROPERTY);
+    return table.buckets().isPresent() || config.usesWriterBuckets(property) ? 0 : statementIds;
   }
 
   /** Lets recovery clean up after the interrupted writes of transactional tables. */
@@ -246,7 +253,7 @@ public record AcidWriter(WriterTransactions transactions, Services services) {
               changesRows,
               destination.table().buckets().isPresent(),
               0,
-              AcidWrite.strideFor(destination.table(), count * (int) clauses));
+              strideFor(destination.table(), count * (int) clauses));
       targets.add(
           cancellation.runInterruptibly(() -> new AcidTarget(destination, acidWrite, snapshot)));
       staged.add(

@@ -4,6 +4,7 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.commit.log.CommitLog;
+import io.nyala.storage.config.WriteConfig;
 import io.nyala.storage.metastore.cache.MetastoreCatalog;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
 import io.nyala.storage.metastore.transaction.ReaderTransactions;
@@ -19,6 +20,7 @@ import org.apache.thrift.TException;
  * @param readerTransactions provides the metastore transactions under which queries read
  *     transactional tables
  * @param executor the thread pool on which directories are listed in parallel
+ * @param writeConfig the site's defaults for the files of tables
  */
 public record Catalog(
     MetastoreCatalog metastore,
@@ -27,7 +29,8 @@ public record Catalog(
     Function<TableSnapshot, TableReads> reads,
     CommitLog commitLog,
     ReaderTransactions readerTransactions,
-    Executor executor) {
+    Executor executor,
+    WriteConfig writeConfig) {
 
   /**
    * Creates a snapshot for the server's own use, outside of any session. A snapshot returns the

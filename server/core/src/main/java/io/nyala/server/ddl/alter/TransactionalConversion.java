@@ -15,6 +15,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.storage.commit.DirectoryMoves;
+import io.nyala.storage.config.WriteConfig;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.source.TemporaryMetastore;
@@ -125,11 +126,12 @@ record TransactionalConversion(
     } finally {
       snapshot.endReadTransaction();
     }
+    String writerBuckets =
+        properties.getOrDefault(
+            WriteConfig.WRITER_BUCKETS_PROPERTY,
+            table.parameters().get(WriteConfig.WRITER_BUCKETS_PROPERTY));
     boolean keepsNumbers =
-        table.buckets().isPresent()
-            || Boolean.parseBoolean(
-                properties.getOrDefault(
-                    "writer.buckets", table.parameters().get("writer.buckets")));
+        table.buckets().isPresent() || catalog.writeConfig().usesWriterBuckets(writerBuckets);
     Map<Path, Path> renames = new LinkedHashMap<>();
     for (int i = 0; i < partitions.size(); i++) {
       requireConvertible(table, partitions.get(i), files.get(i), hdfs);

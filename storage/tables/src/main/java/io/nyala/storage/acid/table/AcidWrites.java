@@ -56,7 +56,7 @@ public final class AcidWrites extends StagedProtocol {
                 target.changesRows(),
                 table.buckets().isPresent(),
                 0,
-                AcidWrite.strideFor(table, 1))
+                writer.strideFor(table, 1))
             : KindDetails.PLAIN);
   }
 
