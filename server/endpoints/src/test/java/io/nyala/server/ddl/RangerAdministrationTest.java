@@ -226,6 +226,18 @@ final class RangerAdministrationTest {
   }
 
   @Test
+  void anAdministratorOfTheServiceNeedsNoPolicy() {
+    String grant = "grant select on sales.bills to user ann";
+    lab.assertFails("nyala", grant, "Permission denied");
+    lab.ranger.restore(MockRangerAdmin.SERVICE_ADMINISTRATORS);
+    lab.run("nyala", grant);
+    assertThat(lab.mayReadTable("ann", "bills")).isTrue();
+    assertThat(lab.run("nyala", "show grant user ann on table sales.bills")).hasSize(1);
+    lab.run("nyala", "revoke select on sales.bills from user ann");
+    assertThat(lab.mayReadTable("ann", "bills")).isFalse();
+  }
+
+  @Test
   void aGrantOptionThroughAGroupNeedsUsersync() {
     lab.logIn("ann", "leads");
     lab.run("root", "grant select on sales.t to group leads with grant option");

@@ -100,7 +100,10 @@ record MetastoreChecks(
       // The schemas of Hive 1 were often installed without the tables of locks.
       var unused = metastore.transactions().locks(Optional.of("default"), Optional.of("none"));
     }
-    MetastoreVersion version = metastore.version();
+    return describeVersion(metastore.version());
+  }
+
+  static Finding describeVersion(MetastoreVersion version) {
     String missing =
         version.missingFeatures().stream().map(Feature::toString).collect(Collectors.joining("; "));
     return Finding.ok(
