@@ -52,6 +52,8 @@ final class ModelTable {
     SORTED,
     SKIPS_TRASH,
     SOURCE_OF_VIEW,
+    /** A materialized view whose source in another tenant was dropped or renamed. */
+    LOST_FOREIGN_SOURCE,
     COMPACTED,
     CHANGED_SPEC,
     /** The table was given a property that has a meaning in Iceberg tables. */

@@ -319,6 +319,7 @@ final class SiteHistory implements HistoryRunner.History<SiteModel, SiteStep> {
     time = totals.addTime("catalog", time);
     comparison.compareFiles(next);
     dropAbandonedSecondTables(next);
+    dropClosedViews(next);
     removeAbandonedFiles(next);
     time = totals.addTime("files", time);
     comparison.compareRows(next);
@@ -351,6 +352,22 @@ final class SiteHistory implements HistoryRunner.History<SiteModel, SiteStep> {
         liftObstacle();
         execute(next.tenantOf(name), "DROP TABLE " + name);
         next.secondTables.remove(name);
+      }
+    }
+  }
+
+  /** A materialized view is closed to everybody once its source in another tenant is gone. */
+  private void dropClosedViews(SiteModel next) throws Exception {
+    for (String name : List.copyOf(next.tables.keySet())) {
+      if (next.table(name).has(ModelTable.Trait.LOST_FOREIGN_SOURCE)) {
+        SiteSession.Reply reply =
+            sessions.of(next, SiteModel.PLATFORM).send("SELECT * FROM " + name);
+        if (reply.isSuccess() || !reply.errorText().contains("outside its tenant")) {
+          throw new BrokenPromise("missing error", name + " must be denied");
+        }
+        liftObstacle();
+        execute(SiteModel.PLATFORM, "DROP MATERIALIZED VIEW " + name);
+        next.drop(name);
       }
     }
   }

@@ -222,9 +222,17 @@ final class SiteModel {
   }
 
   void detachViews(String source) {
-    tables.values().stream()
-        .filter(view -> view.source.equals(source))
-        .forEach(view -> view.source = "");
+    tables.forEach((name, view) -> {
+      if (view.source.equals(source)) {
+        view.source = "";
+        if (!tables.containsKey(source)
+            && !tenantOf(name).equals(tenantOf(source))
+            && !tenantOf(name).equals(PLATFORM)
+            && !tenantOf(source).equals(PLATFORM)) {
+          view.traits.add(Trait.LOST_FOREIGN_SOURCE);
+        }
+      }
+    });
   }
 
   /** Returns the directories of all tables and partitions. */
