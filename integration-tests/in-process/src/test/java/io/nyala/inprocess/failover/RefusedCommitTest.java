@@ -201,7 +201,7 @@ final class RefusedCommitTest {
     Path obsolete = Files.writeString(notes.resolve("a.b.withdrawn-partitions"), "old");
     Path unreadable = Files.writeString(notes.resolve("damaged.move"), "?");
 
-    assertThatThrownBy(server.storage()::recover).isInstanceOf(RuntimeException.class);
+    server.storage().recover();
 
     assertThat(obsolete).doesNotExist();
     Files.delete(unreadable);

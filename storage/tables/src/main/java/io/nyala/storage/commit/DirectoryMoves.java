@@ -412,7 +412,8 @@ public record DirectoryMoves(
   }
 
   private void recover(Predicate<DirectoryMove> isChosen) {
-    for (DirectoryMove.OwnedMove entry : commitLog.unfinishedMoves()) {
+    for (DirectoryMove.OwnedMove entry :
+        commitLog.unfinishedMoves(e -> LOG.warn("Cannot recover a move: {}", e.getMessage()))) {
       DirectoryMove move = entry.move();
       if (!isChosen.test(move)
           || workInProgress.isStillRunning(entry.owner(), move.queryId(), move.lockId())) {

@@ -125,13 +125,12 @@ class DirectoryMovesTest {
 
   /** Lets a later call be carried out and its answer get lost. */
   private void loseAnswer(int call) {
-    metastore.beforeNextReturns(
-        () -> {
-          if (call == 1) {
-            throw new IllegalStateException("the connection breaks");
-          }
-          loseAnswer(call - 1);
-        });
+    metastore.beforeNextReturns(() -> {
+      if (call == 1) {
+        throw new IllegalStateException("the connection breaks");
+      }
+      loseAnswer(call - 1);
+    });
   }
 
   private void assertIsAt(TableName name, String directory) {
@@ -216,6 +215,16 @@ class DirectoryMovesTest {
     try (CoordinatorStorage dead = coordinator(dying)) {
       assertThatThrownBy(() -> change.accept(dead)).hasMessage("dead");
     }
+  }
+
+  @Test
+  void anUnreadableNoteStopsTheRecoveryOfNoOtherMove() throws IOException {
+    dieAt("storage.move.before-metastore", this::rename);
+    Path notes = Path.of(storage.catalog().commitLog().directory().toUri().getPath());
+    Files.writeString(notes.resolve("damaged.move"), "?");
+    storage.editors().directoryMoves().recover();
+    assertThat(warehouse.resolve("t")).isDirectory();
+    assertThat(warehouse.resolve("u")).doesNotExist();
   }
 
   @Test
@@ -331,17 +340,16 @@ class DirectoryMovesTest {
           dead -> dead.editors().directoryMoves().move(move, () -> {}));
       addPartition("b");
     } else {
-      assertThatThrownBy(
-              () ->
-                  storage
-                      .editors()
-                      .directoryMoves()
-                      .move(
-                          move,
-                          () -> {
-                            addPartition("b");
-                            throw new IllegalStateException("there is one already");
-                          }))
+      assertThatThrownBy(() ->
+              storage
+                  .editors()
+                  .directoryMoves()
+                  .move(
+                      move,
+                      () -> {
+                        addPartition("b");
+                        throw new IllegalStateException("there is one already");
+                      }))
           .hasMessage("there is one already");
     }
     storage.recover();
@@ -357,16 +365,15 @@ class DirectoryMovesTest {
     Files.writeString(warehouse.resolve("t/f"), "1");
     TableSnapshot table = storage.catalog().metastore().table(OLD).orElseThrow();
     dieAt("storage.move.before-metastore", this::rename);
-    assertNotArrived(
-        () ->
-            storage
-                .writeTransactions()
-                .begin(
-                    List.of(TestWrites.target(table, "w", false)),
-                    Set.of(),
-                    "ann",
-                    new CancellationToken(),
-                    1_000));
+    assertNotArrived(() ->
+        storage
+            .writeTransactions()
+            .begin(
+                List.of(TestWrites.target(table, "w", false)),
+                Set.of(),
+                "ann",
+                new CancellationToken(),
+                1_000));
     assertNotArrived(() -> storage.editors().directoryMoves().requireNoPendingMove(OLD));
     assertNotArrived(() -> storage.editors().directoryMoves().requireNoPendingMove(NEW));
     storage.recover();
@@ -408,10 +415,9 @@ class DirectoryMovesTest {
   }
 
   private void loseAnswers() {
-    metastore.beforeNextReturns(
-        () -> {
-          loseAnswers();
-          throw new IllegalStateException("the connection breaks");
-        });
+    metastore.beforeNextReturns(() -> {
+      loseAnswers();
+      throw new IllegalStateException("the connection breaks");
+    });
   }
 }

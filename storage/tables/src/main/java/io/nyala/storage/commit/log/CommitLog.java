@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.hadoop.fs.FileStatus;
@@ -422,9 +423,8 @@ public final class CommitLog {
         boolean holdsSources =
             !entry.state().isApplied()
                 && change.moves().stream()
-                    .anyMatch(
-                        move ->
-                            !entry.record().isCommitDecision() || !move.originalPath().isEmpty());
+                    .anyMatch(move ->
+                        !entry.record().isCommitDecision() || !move.originalPath().isEmpty());
         if (change.table().equals(table) && (entry.state().isUnsettled() || holdsSources)) {
           throw writeInProgressError(table);
         }
@@ -587,11 +587,25 @@ public final class CommitLog {
     return readMoves(listNotes(MOVE_SUFFIX));
   }
 
+  /** Like {@link #unfinishedMoves()}, but reports a note that cannot be read, and leaves it out. */
+  public List<DirectoryMove.OwnedMove> unfinishedMoves(Consumer<NyalaException> onUnreadable) {
+    return readMoves(listNotes(MOVE_SUFFIX), onUnreadable);
+  }
+
   private List<DirectoryMove> movesWithoutOwners(List<Path> notes) {
     return readMoves(notes).stream().map(DirectoryMove.OwnedMove::move).toList();
   }
 
   private List<DirectoryMove.OwnedMove> readMoves(List<Path> notes) {
+    return readMoves(
+        notes,
+        failure -> {
+          throw failure;
+        });
+  }
+
+  private List<DirectoryMove.OwnedMove> readMoves(
+      List<Path> notes, Consumer<NyalaException> onUnreadable) {
     cachedMoves.keySet().retainAll(notes);
     List<DirectoryMove.OwnedMove> moves = new ArrayList<>(unwrittenMoves.values());
     for (Path file : notes) {
@@ -607,7 +621,7 @@ public final class CommitLog {
       } catch (FileNotFoundException e) {
         // the move has ended
       } catch (IOException e) {
-        throw HdfsAccess.storageError("read", file, e);
+        onUnreadable.accept(HdfsAccess.storageError("read", file, e));
       }
     }
     return moves;
