@@ -257,7 +257,7 @@ final class GuestTablesTest {
     run("bob", "create table b.i# (id int) stored by iceberg location" + location, change);
     run("admin", "revoke all on uri" + location + "from user bob");
     assertDenied("bob", "another tenant", "select * from b.i#");
-    assertDenied("bob", "[UPDATE]", "insert into b.i# values (2)");
+    assertDenied("bob", "another tenant", "insert into b.i# values (2)");
   }
 
   @Test
@@ -270,6 +270,29 @@ final class GuestTablesTest {
     run("bob", "alter table b.g# set tblproperties ('nyala.files.shared'='false')");
     run("ann", "insert overwrite table a.e# values (2)");
     assertThat(run("ann", "select id from a.e#")).isEqualTo("[[2]]");
+    damage("b", "g#");
+    run("ann", "insert overwrite table a.e# values (3)");
+    assertThat(run("ann", "select id from a.e#")).isEqualTo("[[3]]");
+  }
+
+  @Test
+  void aGuestWithHeaderLinesDoesNotStopTheMergesOfItsHome() {
+    String location = " '$area/open#' ";
+    run("admin", "grant all on uri" + location + "to user ann");
+    run(
+        "ann",
+        "create external table a.e# (id int) location"
+            + location
+            + "tblproperties ('external.table.purge'='true')");
+    run("ann", "insert into a.e# values (1)", "insert into a.e# values (2)");
+    run(
+        "admin",
+        "create external table b.g# (id int) location"
+            + location
+            + "tblproperties ('skip.header.line.count'='1')");
+    run("ann", "alter table a.e# concatenate");
+    assertThat(run("ann", "select count(distinct input__file__name), sum(id) from a.e#"))
+        .isEqualTo("[[1, 3]]");
   }
 
   @Test

@@ -305,7 +305,11 @@ public final class AccessTracker {
    */
   public void requireNoRowFilterOrMask(TableSnapshot table, AccessAction action) {
     if (hasRowFilterOrMask(table)) {
-      throw accessDeniedError(action, table.name());
+      throw HiveErrors.accessDenied(
+          context.accessContext().identity().user(),
+          HiveErrors.missingPrivilegeText(
+                  action, table.name().database() + "/" + table.name().table())
+              + rowFilterAndMasksOf(table).refusal().map(reason -> ": " + reason).orElse(""));
     }
   }
 
@@ -411,12 +415,6 @@ public final class AccessTracker {
                 + "]: a row filter or mask applies to the user");
       }
     }
-  }
-
-  private NyalaException accessDeniedError(AccessAction action, TableName table) {
-    return HiveErrors.accessDenied(
-        context.accessContext().identity().user(),
-        HiveErrors.missingPrivilegeText(action, table.database() + "/" + table.table()));
   }
 
   /**

@@ -11,7 +11,6 @@ import io.nyala.storage.hdfs.DirectoryOwner.Kind;
 import io.nyala.storage.metastore.cache.MetastoreCatalog;
 import io.nyala.storage.metastore.event.IdentifiedTable;
 import io.nyala.storage.metastore.location.LocationIndex;
-import io.nyala.storage.metastore.location.OwnedPaths.Origin;
 import io.nyala.storage.metastore.location.Places;
 import io.nyala.storage.metastore.location.RemotePaths;
 import io.nyala.storage.metastore.location.TableLocation;
@@ -255,8 +254,7 @@ public final class Homes implements TableFinder {
   }
 
   private boolean isOfOtherTenant(TableName table, TableName other) {
-    String tenant = places.tenantOf(table.database());
-    return !tenant.isEmpty() && !tenant.equals(places.tenantOf(other.database()));
+    return places.isOfOtherTenant(table.database(), other.database());
   }
 
   private void listDatabases(Stream<Places.Place> places) {
@@ -324,10 +322,7 @@ public final class Homes implements TableFinder {
   /** Finds a table that is no guest, and that is unreadable or has moved to another tenant. */
   private boolean hasHiddenOwner(TableLocation directory) {
     return index.map().at(directory).stream()
-        .filter(owner -> owner.kind() == Kind.TABLE)
-        .filter(owner ->
-            index.map().pathsOf(owner.tableName()).stream()
-                .noneMatch(paths -> paths.origin() == Origin.GUEST))
+        .filter(owner -> owner.kind() == Kind.TABLE && !places.isGuest(owner.tableName()))
         .anyMatch(owner ->
             neighbours.isUnreadable(owner.tableName())
                 || (places.isForeign(directory, owner)

@@ -537,7 +537,8 @@ public record StatementContext(
       throw HiveErrors.accessDenied(
           user(),
           HiveErrors.missingPrivilegeText(
-              action, table.name().database() + "/" + table.name().table()));
+                  action, table.name().database() + "/" + table.name().table())
+              + policy(table).refusal().map(reason -> ": " + reason).orElse(""));
     }
     if (action != AccessAction.SELECT) {
       DeniedPartitions.requireChangeable(accessControl, access, table);

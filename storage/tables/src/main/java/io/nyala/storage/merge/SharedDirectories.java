@@ -53,7 +53,7 @@ final class SharedDirectories {
         new HashSet<>(
             tablesByDirectory.computeIfAbsent(
                 directory.startsWith(root + "/") ? root : directory,
-                catalog.tablesByLocation()::tablesSharingFiles));
+                location -> catalog.tablesByLocation().tablesSharingFiles(table.name(), location)));
     locks.remove(table.name());
     for (TableName name : locks) {
       if (catalog

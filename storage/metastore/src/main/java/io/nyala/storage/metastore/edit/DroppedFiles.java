@@ -267,7 +267,7 @@ final class DroppedFiles {
 
   /** Notes that an entry is present, and returns the directory of the table that it describes. */
   private Optional<Path> inspect(FileStatus entry) {
-    if (entry.isFile()) {
+    if (!entry.isDirectory()) {
       presentFiles.add(LaterDeletions.fingerprint(entry));
     }
     // Hudi keeps a further table inside its log.

@@ -381,16 +381,17 @@ record DeletionOwners(TablesByLocation tables, CatalogRouter router, LocationInd
       if (e.code() == ErrorCode.CANCELED) {
         throw e;
       }
-      return true; // The cause can name a table that the user may not see.
+      return !tables
+          .places()
+          .isGuest(otherName); // The cause can name a table that the user may not see.
     }
   }
 
   private boolean hasInherited(Table heir, Table first) {
     int order = BY_CREATION.compare(heir, first);
     // Users can set the property, so it must not restrict the table of another tenant.
-    Places places = tables.places();
     if (intentOf(heir).equals("false")
-        && places.tenantOf(heir.getDbName()).equals(places.tenantOf(first.getDbName()))) {
+        && !tables.places().isOfOtherTenant(heir.getDbName(), first.getDbName())) {
       return order >= 0;
     }
     OwnedPaths paths = OwnedPaths.of(heir);

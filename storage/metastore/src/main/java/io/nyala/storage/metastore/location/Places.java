@@ -155,6 +155,18 @@ public record Places(
         .isPresent();
   }
 
+  /** Returns whether a statement has put a table on the files of others. */
+  public boolean isGuest(TableName table) {
+    return map.pathsOf(table)
+        .filter(paths -> paths.origin() == OwnedPaths.Origin.GUEST)
+        .isPresent();
+  }
+
+  /** Returns whether a database belongs to a tenant, and another database not to that tenant. */
+  public boolean isOfOtherTenant(String database, String other) {
+    return !tenantOf(database).isEmpty() && !tenantOf(database).equals(tenantOf(other));
+  }
+
   /** Returns whether a place begins at an enclosing directory, or between it and a location. */
   public boolean separates(TableLocation enclosing, TableLocation location) {
     return atOrAbove(location).anyMatch(place -> enclosing.holds(place.location()))

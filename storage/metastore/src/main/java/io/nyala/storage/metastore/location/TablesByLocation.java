@@ -92,12 +92,15 @@ public final class TablesByLocation {
    *
    * @throws NyalaException see {@link #requireOutsideExternalCatalogs}
    */
-  public List<TableName> tablesSharingFiles(String location) {
+  public List<TableName> tablesSharingFiles(TableName table, String location) {
     requireOutsideExternalCatalogs(location);
     return confirmedTablesAround(
         location,
         (owner, directory) ->
-            !isAboveHome(owner, directory) && !places.isStranger(directory, owner));
+            !isAboveHome(owner, directory)
+                && !places.isStranger(directory, owner)
+                && !(places.isGuest(owner.tableName())
+                    && places.isOfOtherTenant(owner.database(), table.database())));
   }
 
   /** Returns whether a directory overlaps that of another table. */
