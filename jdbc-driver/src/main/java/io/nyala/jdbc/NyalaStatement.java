@@ -1,6 +1,7 @@
 package io.nyala.jdbc;
 
 import io.nyala.jdbc.protocol.FetchedPage;
+import io.nyala.jdbc.protocol.ServerErrors;
 import io.nyala.jdbc.protocol.ServerSession;
 import io.nyala.jdbc.protocol.StartedStatement;
 import io.nyala.jdbc.protocol.StatementWarnings;
@@ -37,6 +38,12 @@ class NyalaStatement extends UnsupportedStatement {
    * driver cancels the statement itself.
    */
   private static final long TIMEOUT_GRACE_MILLIS = 5_000;
+
+  /**
+   * How long the driver waits for the outcome after it has cancelled a statement because of a
+   * timeout or an interrupt. A statement that runs longer is committing, and may still take effect.
+   */
+  private static final long OUTCOME_WAIT_MILLIS = 1_000;
 
   private final NyalaConnection connection;
   private final ReentrantLock lock = new ReentrantLock();
@@ -213,54 +220,104 @@ class NyalaStatement extends UnsupportedStatement {
 
   private ServerSession.Status awaitCompletion(
       ServerSession session, ServerSession.Operation operation) throws SQLException {
+    long limitMillis =
+        queryTimeoutSeconds > 0
+            ? queryTimeoutSeconds * 1000L + TIMEOUT_GRACE_MILLIS
+            : Long.MAX_VALUE;
+    ServerSession.Status status = poll(session, operation, limitMillis);
+    if (status.state() == ServerSession.State.RUNNING) {
+      status = stop(session, operation);
+    }
+    if (status.state() != ServerSession.State.FINISHED) {
+      throw status.failure();
+    }
+    return status;
+  }
+
+  /**
+   * Asks for the status until the operation has ended, the time has passed or the thread is
+   * interrupted. Returns the last status.
+   */
+  private ServerSession.Status poll(
+      ServerSession session, ServerSession.Operation operation, long limitMillis)
+      throws SQLException {
     long startNanos = System.nanoTime();
     long waitMillis = INITIAL_POLL_MILLIS;
     boolean cancelSent = false;
     while (true) {
       if (cancelRequested && !cancelSent) {
         cancelSent = true;
-        session.cancel(operation);
+        requestCancel(session, operation);
       }
       ServerSession.Status status = session.status(operation);
-      if (status.state() == ServerSession.State.FINISHED) {
+      if (status.state() != ServerSession.State.RUNNING
+          || TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) > limitMillis
+          || !sleep(waitMillis, cancelSent)) {
         return status;
       }
-      if (status.state() != ServerSession.State.RUNNING) {
-        throw status.failure();
-      }
-      failIfTimedOut(session, operation, startNanos);
-      sleepUnlessCancelled(waitMillis);
       waitMillis = Math.min(MAX_POLL_MILLIS, waitMillis * 2);
     }
   }
 
-  private void failIfTimedOut(
-      ServerSession session, ServerSession.Operation operation, long startNanos)
+  /** Ignores a refused cancel, because only the status says what has become of the statement. */
+  private void requestCancel(ServerSession session, ServerSession.Operation operation)
       throws SQLException {
-    long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-    if (queryTimeoutSeconds > 0
-        && elapsedMillis > queryTimeoutSeconds * 1000L + TIMEOUT_GRACE_MILLIS) {
+    try {
       session.cancel(operation);
-      throw new SQLTimeoutException(
-          "The statement was cancelled because it exceeded the query timeout of "
-              + queryTimeoutSeconds
-              + " s",
-          "HYT00");
+    } catch (SQLException e) {
+      if (!connection.isOpen()) {
+        throw e;
+      }
     }
   }
 
-  private void sleepUnlessCancelled(long millis) throws SQLException {
+  /**
+   * Cancels an operation after a timeout or an interrupt, and reports its outcome. Returns the
+   * status if the operation has ended by itself. The thread stays interrupted.
+   */
+  private ServerSession.Status stop(ServerSession session, ServerSession.Operation operation)
+      throws SQLException {
+    boolean isInterrupted = Thread.interrupted();
+    cancelRequested = true;
+    ServerSession.Status status;
+    try {
+      status = poll(session, operation, OUTCOME_WAIT_MILLIS);
+    } finally {
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+    String reason =
+        isInterrupted
+            ? "The thread was interrupted"
+            : "The query timeout of " + queryTimeoutSeconds + " s has expired";
+    if (status.state() == ServerSession.State.RUNNING) {
+      throw ServerErrors.outcomeUnknown(
+          reason
+              + ", but the server could not stop the statement, which may still take effect. Check"
+              + " whether it took effect before you repeat it");
+    }
+    if (status.state() == ServerSession.State.CANCELLED) {
+      String message = reason + ", so the statement was cancelled";
+      throw isInterrupted
+          ? new SQLException(message, "HY008", status.failure())
+          : new SQLTimeoutException(message, "HYT00", status.failure());
+    }
+    return status;
+  }
+
+  /** Sleeps, unless a cancel must be sent. Returns false if the thread is interrupted. */
+  private boolean sleep(long millis, boolean cancelSent) {
     lock.lock();
     try {
       long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
-      while (!cancelRequested && nanos > 0) {
+      while ((cancelSent || !cancelRequested) && nanos > 0) {
         nanos = cancelSignal.awaitNanos(nanos);
       }
+      return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      cancel();
-      throw new SQLException(
-          "The thread was interrupted, so the statement was cancelled", "HY008", e);
+      return false;
     } finally {
       lock.unlock();
     }
@@ -394,7 +451,7 @@ class NyalaStatement extends UnsupportedStatement {
    *
    * @return the update count of each command
    * @throws BatchUpdateException if a statement fails. The exception holds the update counts of all
-   *     commands; the count is EXECUTE_FAILED for commands that did not take effect
+   *     commands; the count is EXECUTE_FAILED for commands that are not known to have taken effect
    */
   final long[] executeBatch(List<BatchPart> parts, int totalCommandCount) throws SQLException {
     closeCurrentResultSet();

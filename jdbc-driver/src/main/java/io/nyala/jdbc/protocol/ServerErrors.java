@@ -11,7 +11,7 @@ import org.apache.hive.service.rpc.thrift.TStatusCode;
  * Turns the error status of a Thrift call into an exception, and classifies such exceptions for
  * failover.
  */
-final class ServerErrors {
+public final class ServerErrors {
   private static final Pattern TEMPORARY_KERBEROS_FAILURE =
       Pattern.compile("[Cc]lock skew|Ticket not yet valid|ticket is not valid yet");
 
@@ -44,6 +44,11 @@ final class ServerErrors {
     throw code == TStatusCode.INVALID_HANDLE_STATUS
         ? new UnknownHandleException(message, state, status.getErrorCode())
         : new SQLException(message, state, status.getErrorCode());
+  }
+
+  /** Creates the error for a statement that may take effect, with the server's codes for that. */
+  public static SQLException outcomeUnknown(String message) {
+    return new SQLException(message, "40003", 50240);
   }
 
   static boolean asksForOtherCoordinator(SQLException error) {

@@ -244,7 +244,9 @@ final class SessionChannel {
     if (isTimeout(failure)) {
       message =
           "The server did not answer in time, so the driver closed the connection. Connect"
-              + " again. If this happens often, increase the connection property socketTimeout";
+              + " again. If a statement that changes data was running, check whether it took effect"
+              + " before you repeat it. If this happens often, increase the connection property"
+              + " socketTimeout";
     } else if (failure instanceof TTransportException) {
       message = "The connection to the server is lost: " + failure.getMessage();
     } else {

@@ -72,6 +72,9 @@ public final class ThriftSession implements ServerSession {
   /** Marks the info messages of a reply's status that are warnings for the application. */
   private static final String WARNING_PREFIX = "nyala.warning=";
 
+  /** Marks the error of a cancelled or timed-out statement whose change of the catalog goes on. */
+  private static final String UNSTOPPED_CHANGE = "this change may still take effect";
+
   private static final class ThriftOperation implements Operation {
     private final TOperationHandle thriftHandle;
     private final Set<String> warnings = new CopyOnWriteArraySet<>();
@@ -333,6 +336,12 @@ public final class ThriftSession implements ServerSession {
             : operation.thriftHandle.isHasResultSet();
     long updateCount = response.isSetNumModifiedRows() ? response.getNumModifiedRows() : -1;
     State state = toState(response);
+    String message = orDefault(response.getErrorMessage(), "");
+    if ((state == State.CANCELLED || state == State.TIMED_OUT)
+        && message.contains(UNSTOPPED_CHANGE)) {
+      return new Status(
+          State.FAILED, hasResultSet, updateCount, ServerErrors.outcomeUnknown(message));
+    }
     return new Status(state, hasResultSet, updateCount, toFailure(state, response));
   }
 
