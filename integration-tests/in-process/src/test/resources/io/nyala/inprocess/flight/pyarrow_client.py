@@ -136,9 +136,9 @@ for row in types.slice(0, 1), types.slice(1, 1), nested, empty:
     expect([column.to_pylist() for column in bound.columns], [column.to_pylist() for column in row.columns])
 
 # Bulk ingestion, with the commands of ADBC's modes create, create_append and replace.
-def ingest(data, if_exists, call=admin, rows=None):
+def ingest(data, if_exists, call=admin, rows=None, midway=lambda: None):
     command = field(1, bytes([8, 1, 16, if_exists])) + field(2, b'frames') + field(3, b'hr')
-    rows = str(data.num_rows) if rows is None and if_exists == 3 else rows
+    rows = str(data.num_rows) if rows is None else rows
     if rows:
         option = field(1, b'rows') + field(2, rows.encode())
         command += bytes([0xC2, 0x3E, len(option)]) + option  # the field 1000
@@ -146,6 +146,7 @@ def ingest(data, if_exists, call=admin, rows=None):
     writer, counts = client.do_put(flight.FlightDescriptor.for_command(packed), data.schema, call)
     with writer:
         writer.write_table(data)
+        midway()
         writer.done_writing()
         return counts.read()
 
@@ -163,9 +164,11 @@ growing = pyarrow.concat_tables([categories('x'), categories('y', 'x')])
 deltas = flight.FlightCallOptions(
     headers=[admin_login], write_options=pyarrow.ipc.IpcWriteOptions(emit_dictionary_deltas=True))
 fails(lambda: ingest(growing, 3, deltas), 'delta of a dictionary')
-# pyarrow ends a stream in the same way after an exception, so a replacement must announce its rows.
-fails(lambda: ingest(growing, 3, rows=''), 'set the option rows')
-fails(lambda: ingest(growing, 3, rows='4'), 'announced 4 rows, but the stream ended after 3')
+# pyarrow ends a stream in the same way after an exception, so each ingestion must announce its rows.
+for mode in 1, 2, 3:
+    fails(lambda: ingest(growing, mode, rows=''), 'set the option rows')
+for mode in 2, 3:
+    fails(lambda: ingest(growing, mode, rows='4', midway=lambda: 1 / 0), 'announced 4 rows, but the stream ended after 3')
 expect(run('SELECT count(*) FROM hr.frames', admin)[0].to_pylist(), [4])
 ingest(growing, 3)
 expect(sorted(run('SELECT kind FROM hr.frames', admin)[0].to_pylist()), ['x', 'x', 'y'])

@@ -17,7 +17,6 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.apache.arrow.flight.FlightStream;
 import org.apache.arrow.flight.sql.impl.FlightSql.CommandStatementIngest;
-import org.apache.arrow.flight.sql.impl.FlightSql.CommandStatementIngest.TableDefinitionOptions.TableExistsOption;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.jspecify.annotations.Nullable;
 
@@ -133,8 +132,8 @@ final class ArrowUpload implements UploadedRows, AutoCloseable {
   }
 
   /**
-   * Returns the number of rows that the command announces. A replacement needs this number if the
-   * client could end a stream that lacks rows, because the table would then lose its old rows.
+   * Returns the number of rows that the command announces. The number is required if the client may
+   * end a stream that lacks rows, because nothing else tells that stream from a complete one.
    */
   static OptionalLong announcedRows(CommandStatementIngest command, String userAgent) {
     String text = command.getOptionsMap().get(ROWS_OPTION);
@@ -145,13 +144,11 @@ final class ArrowUpload implements UploadedRows, AutoCloseable {
       }
       return OptionalLong.of(Long.parseLong(text));
     }
-    if (command.getTableDefinitionOptions().getIfExists()
-            == TableExistsOption.TABLE_EXISTS_OPTION_REPLACE
-        && !ENDS_ONLY_WHOLE_STREAMS.matcher(userAgent).find()) {
+    if (!ENDS_ONLY_WHOLE_STREAMS.matcher(userAgent).find()) {
       throw FlightErrors.malformed(
-          "This client may end its stream normally after a failure, and the table would then lose"
-              + " rows. To replace a table, set the option rows of the ingestion to the number of"
-              + " rows that you send, or use ADBC's driver.");
+          "Nothing was written, because this client may end its stream normally after a failure,"
+              + " and the table would then get only a part of the rows. Use ADBC's driver, or set"
+              + " the option rows of the ingestion to the number of rows that you send.");
     }
     return OptionalLong.empty();
   }
