@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -442,6 +443,7 @@ final class FlightSqlTest {
     assertThat(second.sql.closeSession(new CloseSessionRequest(), second.login).getStatus())
         .isEqualTo(CloseSessionResult.Status.CLOSED);
     assertThat(first.rows("SELECT current_database()")).containsExactly("sales");
+    first.sql.closeSession(new CloseSessionRequest(), first.login);
     first.disconnect();
     await(() -> server.sessions.openSessions().isEmpty());
     assertThat(new Caller(server.port.client(), first.login).rows("SELECT current_database()"))
@@ -581,12 +583,53 @@ final class FlightSqlTest {
   @Test
   void aClientWithoutCookiesLearnsThatItsSessionIsLost() throws Exception {
     Caller first = new Caller("alice");
-    first.flight.handshake(first.login);
+    Caller second = new Caller(server.port.client(), first.login);
+    Caller stateless = new Caller(server.port.client(), first.login);
+    first.rows("USE sales");
+    second.rows("SET hivevar:x=1");
+    stateless.rows("SELECT 1");
+    for (Caller caller : List.of(first, second, stateless)) {
+      caller.disconnect();
+    }
+    for (int i = 0; i < 2; i++) {
+      assertLossIsReportedOnce(new Caller(server.port.client(), first.login));
+    }
+    assertThat(new Caller(server.port.client(), first.login).rows("SELECT 1")).containsExactly("1");
+  }
+
+  @Test
+  void aClientThatSendsItsPasswordInEachCallLearnsThatItsSessionIsLost() throws Exception {
+    byte[] credentials = ("alice:" + TestFlightPort.PASSWORD).getBytes(UTF_8);
+    CallOption login =
+        TestFlightPort.header("authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
+    Caller first = new Caller(server.port.client(), login);
     first.rows("USE sales");
     first.disconnect();
-    await(() -> server.sessions.openSessions().isEmpty());
-    Caller again = new Caller(server.port.client(), first.login);
-    assertFails(FlightStatusCode.NOT_FOUND, "The session has ended", () -> again.rows("SELECT 1"));
+    assertLossIsReportedOnce(new Caller(server.port.client(), login));
+  }
+
+  private static void assertLossIsReportedOnce(Caller caller) throws Exception {
+    assertFails(FlightStatusCode.NOT_FOUND, "The session has ended", () -> caller.rows("SELECT 1"));
+    assertThat(caller.rows("SELECT current_database()")).containsExactly("default");
+  }
+
+  @Test
+  void aClientThatHasLoggedInLearnsOfABreakThatTheServerHasNotSeen() throws Exception {
+    FlightClient client = server.port.client();
+    CallOption login = client.authenticateBasicToken("alice", TestFlightPort.PASSWORD).orElseThrow();
+    Caller first = new Caller(client, login);
+    first.rows("USE sales");
+    assertLossIsReportedOnce(new Caller(server.port.client(), login));
+    first.disconnect();
+    assertThat(new Caller(server.port.client(), login).rows("SELECT 1")).containsExactly("1");
+  }
+
+  @Test
+  void aClientThatHasLoggedInAtAnotherCoordinatorLearnsOfTheChange() throws Exception {
+    // Such a token has the mark of a handshake, which this coordinator has not seen.
+    String token = server.port.token("alice") + "~";
+    assertLossIsReportedOnce(
+        new Caller(server.port.client(), TestFlightPort.header("authorization", "Bearer " + token)));
   }
 
   @Test

@@ -197,11 +197,13 @@ final class CallGate extends ServerStreamTracer.Factory
           call, decision instanceof Refused refused ? refused.status() : Status.UNAUTHENTICATED);
     }
     try {
+      FlightLogin login =
+          HandshakeMethod.isHandshake(call) ? admitted.login().withHandshakeMark() : admitted.login();
       FlightCaller caller =
-          logins.identify(admitted.login(), admitted.connection(), headers.get(PROXY_USER));
+          logins.identify(login, admitted.connection(), headers.get(PROXY_USER));
       GuardedCall guarded =
           new GuardedCall(
-              (ServerCall<InputStream, InputStream>) call, resources, admitted.login().token());
+              (ServerCall<InputStream, InputStream>) call, resources, login.token());
       return (ServerCall.Listener<Q>)
           Contexts.interceptCall(
               Context.current().withValue(FlightCaller.CURRENT, caller),

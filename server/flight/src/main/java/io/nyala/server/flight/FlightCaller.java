@@ -2,6 +2,7 @@ package io.nyala.server.flight;
 
 import io.grpc.Context;
 import io.nyala.spi.security.UserIdentity;
+import java.util.function.BooleanSupplier;
 import org.apache.arrow.flight.CallHeaders;
 import org.apache.arrow.flight.CallStatus;
 import org.apache.arrow.flight.FlightProducer.CallContext;
@@ -13,11 +14,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param identity the user with current groups and the client's address; under impersonation, the
  *     impersonated user
- * @param loginId identifies one login of one user. It is not secret. Clients that share a token
- *     have the same id
+ * @param loginId identifies one login. It is not secret. Clients that share a token have the same
+ *     id
+ * @param isLoginOfOneClient whether the call Handshake has created the login, on any coordinator
  * @param connectionId identifies the TCP connection within this process
+ * @param isConnected whether that connection is still open
  */
-public record FlightCaller(UserIdentity identity, String loginId, long connectionId)
+public record FlightCaller(UserIdentity identity, String loginId, boolean isLoginOfOneClient, long connectionId, BooleanSupplier isConnected)
     implements FlightServerMiddleware {
   static final Key<FlightCaller> KEY = Key.of("nyala-caller");
   static final Context.Key<FlightCaller> CURRENT = Context.key("nyala-caller");

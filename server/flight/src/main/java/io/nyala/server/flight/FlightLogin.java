@@ -1,5 +1,6 @@
 package io.nyala.server.flight;
 
+import io.nyala.security.authentication.LoginTokens;
 import io.nyala.security.authentication.LoginTokens.LoginToken;
 import io.nyala.security.identity.AuthenticatedName;
 import java.time.Instant;
@@ -17,6 +18,12 @@ record FlightLogin(
     String token,
     boolean isHandedOver,
     boolean isReadOnly) {
+  /**
+   * Ends the tokens with which the port answers the call Handshake. A coordinator can thus tell a
+   * client that has logged in elsewhere from a new one. The mark grants nothing, and is not signed.
+   */
+  static final String HANDSHAKE_MARK = "~";
+
   static FlightLogin of(LoginToken token) {
     return new FlightLogin(
         token.name(),
@@ -25,6 +32,17 @@ record FlightLogin(
         token.text(),
         token.isHandedOver(),
         token.isReadOnly());
+  }
+
+  /** Marks Nyala's own token. The port has not created any other kind of token. */
+  FlightLogin withHandshakeMark() {
+    return LoginTokens.hasTokenForm(token) && !hasHandshakeMark()
+        ? new FlightLogin(name, id, expiresAt, token + HANDSHAKE_MARK, isHandedOver, isReadOnly)
+        : this;
+  }
+
+  boolean hasHandshakeMark() {
+    return token.endsWith(HANDSHAKE_MARK);
   }
 
   @Override

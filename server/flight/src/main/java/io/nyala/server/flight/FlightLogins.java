@@ -84,8 +84,11 @@ public final class FlightLogins {
       throws RefusedException {
     Credentials credentials = parse(header);
     if (credentials.scheme().equals(BEARER) && LoginTokens.hasTokenForm(credentials.value())) {
-      LoginToken token = tokens.verify(credentials.value());
-      return Optional.of(FlightLogin.of(isHandshake ? tokens.exchange(token) : token));
+      String text = credentials.value();
+      boolean isMarked = text.endsWith(FlightLogin.HANDSHAKE_MARK);
+      LoginToken token = tokens.verify(isMarked ? text.substring(0, text.length() - 1) : text);
+      FlightLogin login = FlightLogin.of(isHandshake ? tokens.exchange(token) : token);
+      return Optional.of(isMarked ? login.withHandshakeMark() : login);
     }
     return isHandshake
         ? Optional.empty()
@@ -220,16 +223,14 @@ public final class FlightLogins {
   FlightCaller identify(
       FlightLogin login, FlightConnection connection, @Nullable String proxyUser) {
     UserIdentity identity = identities.identify(login.name(), connection.address());
-    String id = login.id();
     if (proxyUser != null && !proxyUser.isEmpty()) {
       identity = identities.impersonate(identity, proxyUser);
-      id += "/" + identity.user();
     }
     if (login.isReadOnly()) {
       identity = identity.asReadOnlyLogin();
     }
     return new FlightCaller(
-        login.isHandedOver() ? identity.asTokenLogin() : identity, id, connection.id());
+        login.isHandedOver() ? identity.asTokenLogin() : identity, login.id(), login.hasHandshakeMark(), connection.id(), connection.channel()::isOpen);
   }
 
   /** Logs and audits a refusal at a limited rate, and returns the message for the client. */

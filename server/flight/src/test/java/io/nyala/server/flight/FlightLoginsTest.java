@@ -164,7 +164,6 @@ class FlightLoginsTest {
     assertThat(askUser(client, hue, header("hive.server2.proxy.user", "bob"))).isEqualTo("bob");
     assertThat(askUser(client, hue)).isEqualTo("hue");
     assertThat(producer.callers.get(0).identity().realUser()).isEqualTo("hue");
-    assertThat(producer.callers.get(0).loginId()).isNotEqualTo(producer.callers.get(1).loginId());
     assertThatThrownBy(() -> askUser(client, hue, header("hive.server2.proxy.user", "alice")))
         .hasMessageContaining("Failed to validate proxy privilege of hue for alice");
     assertThat(audit).hasSize(1);

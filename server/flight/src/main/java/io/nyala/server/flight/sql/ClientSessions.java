@@ -11,6 +11,7 @@ import io.nyala.spi.security.UserIdentity;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +20,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedCollection;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.arrow.flight.FlightProducer.CallContext;
@@ -34,7 +37,8 @@ import org.slf4j.LoggerFactory;
  *       by its connection. The token plays no part, because the connections of a pool share it.
  *   <li>A session ends with its connection. But gRPC closes an idle connection without telling the
  *       application, so a few idle sessions with a cookie wait for their client's next connection.
- *   <li>A client whose session has ended with state gets an error, never a new session in silence.
+ *   <li>A client whose session has ended with state gets an error instead of a new session. Without
+ *       a cookie, the error goes to the next new connection of the same login.
  * </ul>
  *
  * <p>Thread-safe.
@@ -59,6 +63,14 @@ final class ClientSessions {
 
   private record ConnectionKey(SessionOwner owner, long connectionId) {}
 
+  private record LoginKey(SessionOwner owner, String loginId) {
+    /** Ignores the id of a password, ticket or web token, which can change with the connection. */
+    static LoginKey of(FlightCaller caller) {
+      boolean hasLastingId = caller.isLoginOfOneClient() || caller.identity().loggedInByToken();
+      return new LoginKey(ownerOf(caller), hasLastingId ? caller.loginId() : "");
+    }
+  }
+
   /** A session, and how its client last called. The fields are guarded by the enclosing object. */
   private static final class KnownClient {
     final SessionOwner owner;
@@ -66,6 +78,9 @@ final class ClientSessions {
     FlightCaller caller;
     boolean returnsCookie;
     boolean isWaiting;
+
+    /** Whether the client has been told on a later connection that it has lost this session. */
+    boolean isLossReported;
 
     KnownClient(SessionOwner owner, ClientSession session, FlightCaller caller) {
       this.owner = owner;
@@ -75,6 +90,10 @@ final class ClientSessions {
 
     ConnectionKey connectionKey() {
       return new ConnectionKey(owner, caller.connectionId());
+    }
+
+    boolean hasUnreportedState() {
+      return !returnsCookie && !isLossReported && session.hasState();
     }
   }
 
@@ -91,17 +110,17 @@ final class ClientSessions {
   @GuardedBy("this")
   private final Map<ConnectionKey, KnownClient> byConnection = new HashMap<>();
 
-  /** The logins of clients without cookies that have lost state and were not told, oldest first. */
+  /** One entry for each lost session of a client without cookies that was not told, oldest first. */
   @GuardedBy("this")
-  private final Set<String> lostLogins = new LinkedHashSet<>();
+  private final List<LoginKey> lostLogins = new ArrayList<>();
 
   /** The open connections on which a client has begun with the call Handshake. */
   @GuardedBy("this")
   private final Set<Long> connectionsWithHandshake = new HashSet<>();
 
-  /** The logins that the call Handshake has created, each for one client, oldest first. */
+  /** The logins by the call Handshake that this coordinator has seen, oldest first. */
   @GuardedBy("this")
-  private final Set<String> loginsWithHandshake = new LinkedHashSet<>();
+  private final SequencedSet<String> loginsWithHandshake = new LinkedHashSet<>();
 
   ClientSessions(ProducerServices services) {
     this.services = services;
@@ -110,14 +129,13 @@ final class ClientSessions {
   /** Records that a client has logged in. Such a client expects a new session. */
   synchronized void recordHandshake(FlightCaller caller) {
     connectionsWithHandshake.add(caller.connectionId());
-    lostLogins.remove(caller.loginId());
-    remember(loginsWithHandshake, caller.loginId());
+    loginsWithHandshake.add(caller.loginId());
+    dropOldest(loginsWithHandshake);
   }
 
-  private static void remember(Set<String> logins, String loginId) {
-    logins.add(loginId);
+  private static void dropOldest(SequencedCollection<?> logins) {
     if (logins.size() > MAX_REMEMBERED_LOGINS) {
-      logins.remove(logins.iterator().next());
+      logins.removeFirst();
     }
   }
 
@@ -183,7 +201,7 @@ final class ClientSessions {
   private synchronized KnownClient findOrAdd(FlightCaller caller, Optional<SessionCookie> cookie) {
     KnownClient client = find(caller, cookie).orElse(null);
     if (client == null) {
-      if (cookie.isPresent() ? cookie.get().hasState() : lostLogins.remove(caller.loginId())) {
+      if (cookie.isPresent() ? cookie.get().hasState() : takeLoss(caller)) {
         throw ClientSession.lostError();
       }
       String id = cookie.map(SessionCookie::id).orElseGet(this::newId);
@@ -202,6 +220,36 @@ final class ClientSessions {
     client.isWaiting = false;
     client.session.markUsed();
     return client;
+  }
+
+  /**
+   * Returns whether a new connection without a cookie may replace one whose session had state. Each
+   * loss is reported once.
+   */
+  @GuardedBy("this")
+  private boolean takeLoss(FlightCaller caller) {
+    if (connectionsWithHandshake.contains(caller.connectionId())) {
+      return false;
+    }
+    if (caller.isLoginOfOneClient() && loginsWithHandshake.add(caller.loginId())) {
+      dropOldest(loginsWithHandshake);
+      return true; // the client has logged in before a restart, or at another coordinator
+    }
+    LoginKey login = LoginKey.of(caller);
+    if (lostLogins.remove(login)) {
+      return true;
+    }
+    // The client can notice a broken connection minutes before the server does. But the open
+    // connections of a shared token may also belong to a pool, or to other programs.
+    for (KnownClient earlier : byConnection.values()) {
+      if (LoginKey.of(earlier.caller).equals(login)
+          && (caller.isLoginOfOneClient() || !earlier.caller.isConnected().getAsBoolean())
+          && earlier.hasUnreportedState()) {
+        earlier.isLossReported = true;
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Closes the caller's session, if there is one. */
@@ -256,14 +304,9 @@ final class ClientSessions {
       client.isWaiting = true;
       return true;
     }
-    // Programs that run one after the other may share a token, and call without a handshake. The
-    // end of such a busy connection is taken as the end of its program, so the next gets no error.
-    if (!client.returnsCookie
-        && hasState
-        && (wasIdle
-            || connectionsWithHandshake.contains(connectionId)
-            || loginsWithHandshake.contains(client.caller.loginId()))) {
-      remember(lostLogins, client.caller.loginId());
+    if (client.hasUnreportedState()) {
+      lostLogins.add(LoginKey.of(client.caller));
+      dropOldest(lostLogins);
     }
     remove(client);
     return false;
