@@ -484,14 +484,13 @@ public final class ThriftSession implements ServerSession {
     cancelledExecutionId = executionId;
     TOperationHandle sessionAsOperationHandle =
         new TOperationHandle(sessionHandle.getSessionId(), TOperationType.EXECUTE_STATEMENT, false);
-    channel.callOnSecondConnection(
-        link -> {
-          synchronized (pendingExecutionLock) {
-            return pendingExecutionId == executionId
-                ? link.client.CancelOperation(new TCancelOperationReq(sessionAsOperationHandle))
-                : null;
-          }
-        });
+    channel.callOnSecondConnection(link -> {
+      synchronized (pendingExecutionLock) {
+        return pendingExecutionId == executionId
+            ? link.client.CancelOperation(new TCancelOperationReq(sessionAsOperationHandle))
+            : null;
+      }
+    });
   }
 
   @Override

@@ -20,6 +20,7 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,7 +70,9 @@ final class StoppedWritesTest {
   @TempDir private static Path directory;
   private static LocalServer server;
   private static TestEndpoint endpoint;
-  private static Connection connection;
+
+  /** One for each step, because the calls of a connection wait for each other. */
+  private static final List<Connection> CONNECTIONS = new ArrayList<>();
 
   private final CompletableFuture<Boolean> release = new CompletableFuture<>();
   private final List<HeldWrite> writes = new ArrayList<>();
@@ -83,26 +86,38 @@ final class StoppedWritesTest {
             server.listing(),
             new OperationLimits(
                 1 << 20, 256 << 10, 100, 100, 1_000, Duration.ofDays(1), Pools.ONE_PER_USER));
-    connection =
-        new NyalaDriver()
-            .connect(
-                "jdbc:nyala://localhost:%d/default;principal=%s@NYALA.TEST;user.principal=admin;keytab=%s"
-                    .formatted(
-                        endpoint.port(), TestEndpoint.SERVICE, TestEndpoint.REALM.keytab("admin")),
-                new Properties());
+    for (int i = 0; i < STEPS.size(); i++) {
+      CONNECTIONS.add(connect());
+    }
+  }
+
+  private static Connection connect() throws SQLException {
+    return new NyalaDriver()
+        .connect(
+            "jdbc:nyala://localhost:%d/default;principal=%s@NYALA.TEST;user.principal=admin;keytab=%s"
+                .formatted(
+                    endpoint.port(), TestEndpoint.SERVICE, TestEndpoint.REALM.keytab("admin")),
+            new Properties());
   }
 
   @AfterAll
   static void stop() throws SQLException {
-    connection.close();
+    for (Connection connection : CONNECTIONS) {
+      connection.close();
+    }
     endpoint.close();
     server.close();
+  }
+
+  @AfterEach
+  void releaseWrites() {
+    release.complete(true);
   }
 
   @Test
   void aCommitThatOutlastsTheTimeoutHasAnUnknownOutcome() throws Exception {
     startWrites(TIMEOUT_SECONDS);
-    writes.forEach(write -> write.report.join());
+    awaitReports();
     assertThat(checkedReports()).containsOnly("HYT00", UNKNOWN);
   }
 
@@ -126,15 +141,15 @@ final class StoppedWritesTest {
   void anInterruptedThreadDoesNotWaitForACommit() throws Exception {
     startWrites(0);
     writes.forEach(write -> write.thread.interrupt());
-    writes.forEach(write -> write.report.join());
+    awaitReports();
     assertThat(checkedReports()).containsOnly("HY008", UNKNOWN);
     assertThat(writes).allMatch(write -> write.staysInterrupted);
   }
 
   /** Starts one write after the other. On a slow machine, one may time out before its step. */
-  private void startWrites(int timeoutSeconds) throws SQLException {
+  private void startWrites(int timeoutSeconds) throws Exception {
     for (HeldStep step : STEPS) {
-      writes.add(new HeldWrite(step, timeoutSeconds));
+      writes.add(new HeldWrite(CONNECTIONS.get(writes.size()), step, timeoutSeconds));
     }
     for (HeldWrite write : writes) {
       CompletableFuture<Boolean> arrival = new CompletableFuture<>();
@@ -145,18 +160,24 @@ final class StoppedWritesTest {
             release.join();
           });
       write.thread.start();
-      CompletableFuture.anyOf(arrival, write.report).join();
+      assertThat(CompletableFuture.anyOf(arrival, write.report))
+          .as("%s", write.step)
+          .succeedsWithin(Duration.ofSeconds(20));
       server.atFaultPoint(write.step.point(), () -> {});
       assertThat(arrival.isDone() || timeoutSeconds > 0).as("%s", write.step).isTrue();
+    }
+  }
+
+  private void awaitReports() throws InterruptedException {
+    for (HeldWrite write : writes) {
+      write.thread.join();
     }
   }
 
   /** Lets the writes end, and checks each report against the effect. */
   private List<String> checkedReports() throws Exception {
     release.complete(true);
-    for (HeldWrite write : writes) {
-      write.thread.join();
-    }
+    awaitReports();
     while (endpoint.sessions.openSessions().stream()
         .anyMatch(session -> session.runningOperationCount() > 0)) {
       Thread.sleep(5);
@@ -166,7 +187,9 @@ final class StoppedWritesTest {
       String report = write.report.join();
       reports.add(report);
       if (!report.equals(UNKNOWN)) {
-        assertThat(write.hasEffect()).as("%s: %s", write.step, report).isEqualTo(report.equals(DONE));
+        assertThat(write.hasEffect())
+            .as("%s: %s", write.step, report)
+            .isEqualTo(report.equals(DONE));
       }
       write.statement.close();
     }
@@ -184,7 +207,7 @@ final class StoppedWritesTest {
 
     volatile boolean staysInterrupted;
 
-    HeldWrite(HeldStep step, int timeoutSeconds) throws SQLException {
+    HeldWrite(Connection connection, HeldStep step, int timeoutSeconds) throws SQLException {
       this.step = step;
       this.statement = connection.createStatement();
       statement.execute(
