@@ -19,8 +19,8 @@ import java.sql.Types;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -229,10 +229,9 @@ final class FlightSqlTest {
         "Permission denied",
         () -> alice.sql.prepare("DROP TABLE sales.orders", alice.login));
     assertThat(server.operations.queries())
-        .anyMatch(
-            record ->
-                record.statement().equals("DROP TABLE sales.orders")
-                    && record.errorCode().equals("ACCESS_DENIED"));
+        .anyMatch(record ->
+            record.statement().equals("DROP TABLE sales.orders")
+                && record.errorCode().equals("ACCESS_DENIED"));
     assertFails(
         FlightStatusCode.UNAUTHORIZED,
         "Permission denied",
@@ -350,11 +349,10 @@ final class FlightSqlTest {
     assertThat(stalled.next()).isTrue();
     int firstRows = stalled.getRoot().getRowCount();
     assertFails(FlightStatusCode.NOT_FOUND, "read once", () -> alice.read(info));
-    await(
-        () ->
-            Thread.getAllStackTraces().values().stream()
-                .flatMap(Arrays::stream)
-                .noneMatch(frame -> frame.getClassName().endsWith("BatchStream")));
+    await(() ->
+        Thread.getAllStackTraces().values().stream()
+            .flatMap(Arrays::stream)
+            .noneMatch(frame -> frame.getClassName().endsWith("BatchStream")));
     assertThat(server.operations.unclosedOperations())
         .noneMatch(Operation::isFullyFetched)
         .hasSize(1);
@@ -379,11 +377,10 @@ final class FlightSqlTest {
             () -> 1,
             pool -> 0,
             Duration.ofMillis(1));
-    await(
-        () -> {
-          monitor.run();
-          return query.failure().isPresent();
-        });
+    await(() -> {
+      monitor.run();
+      return query.failure().isPresent();
+    });
     assertFails(FlightStatusCode.TIMED_OUT, "fetched too few rows", () -> rowsOf(stalled));
   }
 
@@ -455,9 +452,8 @@ final class FlightSqlTest {
     Caller alice = new Caller("alice");
     Map<String, SessionOptionValue> options = new HashMap<>();
     Map.of("schema", "hr", "hive.security.authorization.enabled", "false", "hivevar:x", "7")
-        .forEach(
-            (name, value) ->
-                options.put(name, SessionOptionValueFactory.makeSessionOptionValue(value)));
+        .forEach((name, value) ->
+            options.put(name, SessionOptionValueFactory.makeSessionOptionValue(value)));
     assertThat(
             alice
                 .sql
@@ -601,7 +597,8 @@ final class FlightSqlTest {
   void aClientThatSendsItsPasswordInEachCallLearnsThatItsSessionIsLost() throws Exception {
     byte[] credentials = ("alice:" + TestFlightPort.PASSWORD).getBytes(UTF_8);
     CallOption login =
-        TestFlightPort.header("authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
+        TestFlightPort.header(
+            "authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
     Caller first = new Caller(server.port.client(), login);
     first.rows("USE sales");
     first.disconnect();
@@ -616,7 +613,8 @@ final class FlightSqlTest {
   @Test
   void aClientThatHasLoggedInLearnsOfABreakThatTheServerHasNotSeen() throws Exception {
     FlightClient client = server.port.client();
-    CallOption login = client.authenticateBasicToken("alice", TestFlightPort.PASSWORD).orElseThrow();
+    CallOption login =
+        client.authenticateBasicToken("alice", TestFlightPort.PASSWORD).orElseThrow();
     Caller first = new Caller(client, login);
     first.rows("USE sales");
     assertLossIsReportedOnce(new Caller(server.port.client(), login));
@@ -629,7 +627,8 @@ final class FlightSqlTest {
     // Such a token has the mark of a handshake, which this coordinator has not seen.
     String token = server.port.token("alice") + "~";
     assertLossIsReportedOnce(
-        new Caller(server.port.client(), TestFlightPort.header("authorization", "Bearer " + token)));
+        new Caller(
+            server.port.client(), TestFlightPort.header("authorization", "Bearer " + token)));
   }
 
   @Test

@@ -20,7 +20,12 @@ import org.jspecify.annotations.Nullable;
  * @param connectionId identifies the TCP connection within this process
  * @param isConnected whether that connection is still open
  */
-public record FlightCaller(UserIdentity identity, String loginId, boolean isLoginOfOneClient, long connectionId, BooleanSupplier isConnected)
+public record FlightCaller(
+    UserIdentity identity,
+    String loginId,
+    boolean isLoginOfOneClient,
+    long connectionId,
+    BooleanSupplier isConnected)
     implements FlightServerMiddleware {
   static final Key<FlightCaller> KEY = Key.of("nyala-caller");
   static final Context.Key<FlightCaller> CURRENT = Context.key("nyala-caller");

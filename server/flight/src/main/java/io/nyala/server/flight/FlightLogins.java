@@ -230,7 +230,11 @@ public final class FlightLogins {
       identity = identity.asReadOnlyLogin();
     }
     return new FlightCaller(
-        login.isHandedOver() ? identity.asTokenLogin() : identity, login.id(), login.hasHandshakeMark(), connection.id(), connection.channel()::isOpen);
+        login.isHandedOver() ? identity.asTokenLogin() : identity,
+        login.id(),
+        login.hasHandshakeMark(),
+        connection.id(),
+        connection.channel()::isOpen);
   }
 
   /** Logs and audits a refusal at a limited rate, and returns the message for the client. */

@@ -110,7 +110,9 @@ final class ClientSessions {
   @GuardedBy("this")
   private final Map<ConnectionKey, KnownClient> byConnection = new HashMap<>();
 
-  /** One entry for each lost session of a client without cookies that was not told, oldest first. */
+  /**
+   * One entry for each lost session of a client without cookies that was not told, oldest first.
+   */
   @GuardedBy("this")
   private final List<LoginKey> lostLogins = new ArrayList<>();
 
@@ -200,8 +202,9 @@ final class ClientSessions {
 
   private synchronized KnownClient findOrAdd(FlightCaller caller, Optional<SessionCookie> cookie) {
     KnownClient client = find(caller, cookie).orElse(null);
+    boolean isLost = client == null && cookie.isEmpty() && takeLoss(caller);
     if (client == null) {
-      if (cookie.isPresent() ? cookie.get().hasState() : takeLoss(caller)) {
+      if (cookie.isPresent() && cookie.get().hasState()) {
         throw ClientSession.lostError();
       }
       String id = cookie.map(SessionCookie::id).orElseGet(this::newId);
@@ -219,6 +222,9 @@ final class ClientSessions {
     client.returnsCookie = cookie.isPresent();
     client.isWaiting = false;
     client.session.markUsed();
+    if (isLost) { // The connection is known by now, so it will not take another client's error.
+      throw ClientSession.lostError();
+    }
     return client;
   }
 
