@@ -365,11 +365,11 @@ final class FlightIngestionTest {
         .containsExactly("72|24|one");
   }
 
-  /** A user's share is 100 MiB. 30 MiB exceed it on arrival, and 22 MiB as Arrow's vectors. */
+  /** A user's share is 100 MiB. 30 MiB exceed it as a message, and 22 MiB as Arrow's vectors. */
   @ParameterizedTest
   @ValueSource(ints = {22, 30})
   @Tag("ci")
-  void aBatchThatExceedsTheMemoryIsRefusedWithAdvice(int mebibytes) {
+  void aRowThatExceedsTheMemoryIsRefusedWithAdvice(int mebibytes) {
     try (VarCharVector names = new VarCharVector("name", server.allocator);
         IntVector ids = new IntVector("id", server.allocator)) {
       VectorSchemaRoot root = VectorSchemaRoot.of(ids, names);
@@ -381,8 +381,7 @@ final class FlightIngestionTest {
       root.setRowCount(1);
       stream.putNext();
       stream.completed();
-      assertFails(
-          FlightStatusCode.RESOURCE_EXHAUSTED, "A single batch may have 20 MiB", stream::getResult);
+      assertFails(FlightStatusCode.RESOURCE_EXHAUSTED, "must fit into 20 MiB", stream::getResult);
       await(() -> stagedUploads().isEmpty());
     }
   }

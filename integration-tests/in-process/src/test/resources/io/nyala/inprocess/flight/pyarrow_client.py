@@ -136,8 +136,8 @@ for row in types.slice(0, 1), types.slice(1, 1), nested, empty:
     expect([column.to_pylist() for column in bound.columns], [column.to_pylist() for column in row.columns])
 
 # Bulk ingestion, with the commands of ADBC's modes create, create_append and replace.
-def ingest(data, if_exists, call=admin, rows=None, midway=lambda: None):
-    command = field(1, bytes([8, 1, 16, if_exists])) + field(2, b'frames') + field(3, b'hr')
+def ingest(data, if_exists, call=admin, rows=None, table=b'frames', midway=lambda: None):
+    command = field(1, bytes([8, 1, 16, if_exists])) + field(2, table) + field(3, b'hr')
     rows = str(data.num_rows) if rows is None else rows
     if rows:
         option = field(1, b'rows') + field(2, rows.encode())
@@ -172,12 +172,25 @@ for mode in 2, 3:
 expect(run('SELECT count(*) FROM hr.frames', admin)[0].to_pylist(), [4])
 ingest(growing, 3)
 expect(sorted(run('SELECT kind FROM hr.frames', admin)[0].to_pylist()), ['x', 'x', 'y'])
+# A large batch is spooled. String views cannot be, so they must fit into memory.
 huge = pyarrow.table({'Kind': ['x' * (1 << 20)] * 40, 'n': [0.5] * 40})
-fails(lambda: ingest(huge, 3), 'to_reader(max_chunksize=')
-fails(lambda: ingest(pyarrow.concat_tables([huge.slice(0, 1), huge]), 3), 'to_reader(max_chunksize=')
+views = huge.cast(pyarrow.schema([('Kind', pyarrow.string_view()), ('n', pyarrow.float64())]))
+fails(lambda: ingest(views, 3), 'view types must fit into 20 MiB')
 fails(lambda: run('SELECT 1' + ' ' * (17 << 20), admin), 'more than 16 MiB')
 expect(run('SELECT count(*) FROM hr.frames', admin)[0].to_pylist(), [3])
-expect(ingest(huge.slice(0, 17), 3).to_pybytes(), bytes([8, 17]))
+expect(ingest(pyarrow.concat_tables([huge.slice(0, 1), huge]), 3).to_pybytes(), bytes([8, 41]))
+expect(run('SELECT sum(length(kind)) FROM hr.frames', admin)[0].to_pylist(), [41 << 20])
+numbers = range(20_001)
+layouts = pyarrow.table({
+    'n': numbers,
+    'text': pyarrow.array([None if n % 7 == 0 else str(n).ljust(400) for n in numbers], pyarrow.large_string()),
+    'kind': pyarrow.array([str(n % 5) for n in numbers]).dictionary_encode(),
+    'pair': pyarrow.array([[n % 3 == 0, None] for n in numbers], pyarrow.list_(pyarrow.bool_(), 2)),
+    'items': pyarrow.array([[n] * (n % 4) for n in numbers], pyarrow.large_list(pyarrow.int32())),
+    'code': pyarrow.array([b'%05d' % n for n in numbers], pyarrow.binary(5)),
+    'nothing': pyarrow.nulls(len(numbers))})
+ingest(layouts, 1, table=b'layouts')
+assert run('SELECT * FROM hr.layouts', admin).sort_by('n').to_pylist() == layouts.to_pylist()
 encoded = pyarrow.table([pyarrow.array(['a']).dictionary_encode()] * types.num_columns, types.column_names)
 writer, _ = client.do_put(prepared, encoded.schema, admin)
 writer.write_table(encoded)

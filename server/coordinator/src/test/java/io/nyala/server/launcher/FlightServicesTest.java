@@ -106,6 +106,7 @@ class FlightServicesTest {
     SETTINGS.put("nyala.bind.host", "127.0.0.1");
     SETTINGS.put("nyala.thrift.port", "0");
     SETTINGS.put("nyala.flight.port", "0");
+    SETTINGS.put("nyala.work.dir", directory.toString());
     SETTINGS.put("nyala.tls.keystore", store.toString());
     SETTINGS.put(
         "nyala.tls.keystore.password.file", TestCertificate.passwordFile(directory).toString());

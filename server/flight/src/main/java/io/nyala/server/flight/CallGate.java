@@ -16,6 +16,7 @@ import io.nyala.security.authentication.HttpScheme.RefusedException;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +70,8 @@ final class CallGate extends ServerStreamTracer.Factory
   private final LoginQueue otherLogins;
   private final Executor workers;
   private final SharedLimit memory;
+  private final Path spoolDirectory;
+  private final SharedLimit disk = new SharedLimit(BatchSpool.MAX_DISK_BYTES);
   private final SharedLimit calls = new SharedLimit(MAX_OPEN_CALLS);
 
   /** Passes each decision from the second step to the third. */
@@ -78,12 +81,14 @@ final class CallGate extends ServerStreamTracer.Factory
       FlightLogins logins,
       FlightConnections connections,
       SharedLimit memory,
+      Path spoolDirectory,
       Executor passwordThreads,
       Executor loginThreads,
       Executor workers) {
     this.logins = logins;
     this.connections = connections;
     this.memory = memory;
+    this.spoolDirectory = spoolDirectory;
     this.passwordLogins = new LoginQueue(passwordThreads);
     this.otherLogins = new LoginQueue(loginThreads);
     this.workers = workers;
@@ -91,6 +96,10 @@ final class CallGate extends ServerStreamTracer.Factory
 
   long openCalls() {
     return calls.used();
+  }
+
+  long spooledBytes() {
+    return disk.used();
   }
 
   @Override
@@ -105,11 +114,10 @@ final class CallGate extends ServerStreamTracer.Factory
         completedFuture(call)
             .thenCompose(started -> decide(started, headers, resources))
             .exceptionally(failure -> new Refused(internalError(failure)))
-            .thenApply(
-                decision -> {
-                  decisions.put(resources, decision);
-                  return decision instanceof Admitted ? workers : Runnable::run;
-                });
+            .thenApply(decision -> {
+              decisions.put(resources, decision);
+              return decision instanceof Admitted ? workers : Runnable::run;
+            });
     return task -> {
       var unused = threads.thenAccept(executor -> executor.execute(task));
     };
@@ -198,12 +206,24 @@ final class CallGate extends ServerStreamTracer.Factory
     }
     try {
       FlightLogin login =
-          HandshakeMethod.isHandshake(call) ? admitted.login().withHandshakeMark() : admitted.login();
-      FlightCaller caller =
-          logins.identify(login, admitted.connection(), headers.get(PROXY_USER));
+          HandshakeMethod.isHandshake(call)
+              ? admitted.login().withHandshakeMark()
+              : admitted.login();
+      FlightCaller caller = logins.identify(login, admitted.connection(), headers.get(PROXY_USER));
+      BatchSpool spool = null;
+      if ("DoPut".equals(call.getMethodDescriptor().getBareMethodName())) {
+        Optional<MessageSplitter> splitter = admitted.connection().uploads().find(headers);
+        if (splitter.isEmpty()) {
+          resources.release();
+          return refuse(call, Status.CANCELLED);
+        }
+        spool =
+            new BatchSpool(
+                splitter.get(), spoolDirectory, disk, caller.identity().realUser(), resources);
+      }
       GuardedCall guarded =
           new GuardedCall(
-              (ServerCall<InputStream, InputStream>) call, resources, login.token());
+              (ServerCall<InputStream, InputStream>) call, resources, login.token(), spool);
       return (ServerCall.Listener<Q>)
           Contexts.interceptCall(
               Context.current().withValue(FlightCaller.CURRENT, caller),

@@ -18,8 +18,8 @@ final class CallResources extends ServerStreamTracer {
   /** The limit of a request, and of the parts of an upload's message that hold no values. */
   static final int MAX_REQUEST_BYTES = 16 << 20;
 
-  /** The limit of an upload's message. The user's share of the memory is usually smaller. */
-  private static final int MAX_BATCH_BYTES = 1 << 30;
+  /** The limit of an upload's message. */
+  static final int MAX_BATCH_BYTES = 1 << 30;
 
   /**
    * A call is reset if its client sends this much after a refusal. An earlier reset would replace
@@ -110,6 +110,11 @@ final class CallResources extends ServerStreamTracer {
     }
   }
 
+  /** Reserves memory for the copies of received bytes. */
+  boolean tryReserveReceived(long bytes) {
+    return tryReserve(bytes * COPIES_OF_RECEIVED_BYTES);
+  }
+
   /** Returns the memory of received bytes whose copies are no longer used. */
   void releaseReceived(long bytes) {
     releaseMemory(bytes * COPIES_OF_RECEIVED_BYTES);
@@ -142,14 +147,22 @@ final class CallResources extends ServerStreamTracer {
       refusedBytes += bytes;
     } else if (messageBytes > maxMessageBytes) {
       refusedBytes = bytes;
-      refuse(
-          Status.RESOURCE_EXHAUSTED.withDescription(
-              "The message has more than %s MiB. Send a shorter statement, or smaller batches."
-                  .formatted(maxMessageBytes >> 20)));
-    } else if (bytes > 0 && !tryReserve(bytes * COPIES_OF_RECEIVED_BYTES)) {
+      refuse(tooLarge(maxMessageBytes));
+    } else if (bytes > 0 && !tryReserveReceived(bytes)) {
       refusedBytes = bytes;
       refuse(outOfMemory());
     }
+  }
+
+  static Status tooLarge(int maxBytes) {
+    return Status.RESOURCE_EXHAUSTED.withDescription(
+        "The message has more than %s MiB. Send a shorter statement, or smaller batches."
+            .formatted(maxBytes >> 20));
+  }
+
+  /** Returns the size from which a stream of batches could exhaust a user's share of the memory. */
+  static long spoolThreshold(FlightMemory memory) {
+    return memory.messageBytes() / 2 / (COPIES_OF_RECEIVED_BYTES + 1) / BATCHES_IN_TRANSIT;
   }
 
   /** Returns the reason for a call that has exceeded its user's share of the memory. */
@@ -158,14 +171,9 @@ final class CallResources extends ServerStreamTracer {
         Math.min(memory.largestShare() / (COPIES_OF_RECEIVED_BYTES + 1), MAX_BATCH_BYTES);
     return Status.RESOURCE_EXHAUSTED.withDescription(
         ("Your open calls have used up your share of the memory for Flight messages (%s). Read or"
-                + " close your other results, or send smaller batches. A single batch may have %s MiB,"
-                + " and each of many batches about %s MiB. pandas' to_sql sends a frame as one batch."
-                + " Instead, pass pyarrow.Table.from_pandas(frame).to_reader(max_chunksize=<rows>) to"
-                + " adbc_ingest.")
-            .formatted(
-                FlightKeys.MEMORY_BYTES.name(),
-                batchBytes >> 20,
-                Math.max(1, (batchBytes / BATCHES_IN_TRANSIT) >> 20)));
+                + " close your other results, or send smaller batches. A row, a dictionary, or a batch"
+                + " with view types must fit into %s MiB.")
+            .formatted(FlightKeys.MEMORY_BYTES.name(), batchBytes >> 20));
   }
 
   /** Ends the call, and sends the reason to the client. */

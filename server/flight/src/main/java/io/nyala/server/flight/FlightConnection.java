@@ -23,6 +23,7 @@ final class FlightConnection extends ChannelInboundHandlerAdapter {
   private final long id;
   private final SocketChannel channel;
   private final String address;
+  private final UploadStreams uploads;
   private volatile boolean hasLoggedIn;
 
   /** Only the event loop uses it. */
@@ -32,7 +33,8 @@ final class FlightConnection extends ChannelInboundHandlerAdapter {
   @GuardedBy("this")
   private final Map<String, FlightLogin> loginsByHeader = new LinkedHashMap<>();
 
-  FlightConnection(long id, SocketChannel channel) {
+  FlightConnection(long id, SocketChannel channel, UploadStreams uploads) {
+    this.uploads = uploads;
     this.id = id;
     this.channel = channel;
     this.address = channel.remoteAddress().getAddress().getHostAddress();
@@ -44,6 +46,10 @@ final class FlightConnection extends ChannelInboundHandlerAdapter {
 
   SocketChannel channel() {
     return channel;
+  }
+
+  UploadStreams uploads() {
+    return uploads;
   }
 
   /** Returns the client's IP address. */

@@ -81,12 +81,14 @@ final class FlightConnections {
   }
 
   private void accept(SocketChannel channel) throws SSLException {
+    UploadStreams uploads = new UploadStreams(CallResources.spoolThreshold(options.memory()));
+    channel.pipeline().addFirst(uploads);
     if (tls.isPresent()) {
       SslHandler handler = tls.get().context().newHandler(channel.alloc(), tlsThreads);
       handler.setHandshakeTimeoutMillis(0); // the login timeout includes TLS
       channel.pipeline().addFirst(handler);
     }
-    FlightConnection connection = new FlightConnection(lastId.incrementAndGet(), channel);
+    FlightConnection connection = new FlightConnection(lastId.incrementAndGet(), channel, uploads);
     channel.pipeline().addFirst(connection);
     Ends ends = new Ends(channel.remoteAddress(), channel.localAddress());
     open.put(ends, connection);
@@ -103,11 +105,10 @@ final class FlightConnections {
                 TimeUnit.MILLISECONDS);
     channel
         .closeFuture()
-        .addListener(
-            closed -> {
-              timeout.cancel(false);
-              open.remove(ends, connection);
-            });
+        .addListener(closed -> {
+          timeout.cancel(false);
+          open.remove(ends, connection);
+        });
     beforeLogin.onOpened(channel, FlightConnections::closeAtOnce);
   }
 
@@ -146,11 +147,10 @@ final class FlightConnections {
     connection
         .channel()
         .closeFuture()
-        .addListener(
-            closed -> {
-              afterLogin.release(user, 1);
-              onClosed.accept(connection.id());
-            });
+        .addListener(closed -> {
+          afterLogin.release(user, 1);
+          onClosed.accept(connection.id());
+        });
     return true;
   }
 

@@ -1,15 +1,19 @@
 package io.nyala.server.flight;
 
 import io.netty.util.internal.PlatformDependent;
+import io.nyala.security.SecurityKeys;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import java.nio.file.Path;
 
 /**
  * Divides the port's memory outside the heap. The JVM has one limit of direct memory for this port,
  * the Thrift ports and the exchange with executors, so the port may take at most half of it.
+ *
+ * @param spoolDirectory holds the batches that are too large for the memory
  */
-public record FlightMemory(long totalBytes) {
+public record FlightMemory(long totalBytes, Path spoolDirectory) {
   private static final long MIN_BYTES = 64L << 20;
 
   /**
@@ -18,10 +22,13 @@ public record FlightMemory(long totalBytes) {
    * @throws NyalaException INVALID_CONFIGURATION if it is too small, or too large for this JVM
    */
   public static FlightMemory from(SiteConfiguration configuration) {
-    return of(configuration.get(FlightKeys.MEMORY_BYTES), PlatformDependent.maxDirectMemory());
+    return new FlightMemory(
+        chooseBytes(
+            configuration.get(FlightKeys.MEMORY_BYTES), PlatformDependent.maxDirectMemory()),
+        Path.of(configuration.get(SecurityKeys.WORK_DIR), "flight"));
   }
 
-  static FlightMemory of(long configuredBytes, long directBytes) {
+  static long chooseBytes(long configuredBytes, long directBytes) {
     long bytes = configuredBytes == 0 ? directBytes / 3 : configuredBytes;
     if (bytes < MIN_BYTES || bytes > directBytes / 2) {
       throw new NyalaException(
@@ -32,7 +39,7 @@ public record FlightMemory(long totalBytes) {
               + directBytes
               + " bytes of direct memory. Change the key, or raise -XX:MaxDirectMemorySize.");
     }
-    return new FlightMemory(bytes);
+    return bytes;
   }
 
   /** Returns the limit of Arrow's allocator. A batch needs it only until gRPC has copied it. */

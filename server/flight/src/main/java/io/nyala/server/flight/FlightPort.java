@@ -92,7 +92,15 @@ public final class FlightPort implements AutoCloseable {
             options,
             tlsThreads,
             id -> cleanupThreads.execute(() -> observer.onConnectionClosed(id)));
-    gate = new CallGate(logins, connections, messageMemory, passwordThreads, loginThreads, workers);
+    gate =
+        new CallGate(
+            logins,
+            connections,
+            messageMemory,
+            options.memory().spoolDirectory(),
+            passwordThreads,
+            loginThreads,
+            workers);
     eventLoops =
         new MultiThreadIoEventLoopGroup(
             ioThreads,
@@ -217,6 +225,11 @@ public final class FlightPort implements AutoCloseable {
   /** Returns the bytes in Arrow's buffers, and those that are reserved for messages. */
   public long usedMemoryBytes() {
     return allocator.getAllocatedMemory() + messageMemory.used();
+  }
+
+  /** Returns the bytes that are reserved for large batches on disk. */
+  long spooledBytes() {
+    return gate.spooledBytes();
   }
 
   /** Stops listening, gives the open calls a second to end, and releases everything. */

@@ -1,6 +1,7 @@
 package io.nyala.server.flight;
 
 import com.google.common.io.Closeables;
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
@@ -11,8 +12,10 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,8 +34,20 @@ final class GuardedCall extends SimpleForwardingServerCall<InputStream, InputStr
   /** More than the messages that Arrow requests ahead of the producer. */
   private static final int MAX_QUEUED_MESSAGES = 8;
 
+  private static final long CANCEL_CHECK_MILLIS = 50;
+
   private final CallResources resources;
   private final String token;
+
+  /** Null unless the call is a DoPut. */
+  private final @Nullable BatchSpool spool;
+
+  /**
+   * The messages of a DoPut that Arrow has asked for. They differ from those of gRPC, because a
+   * large batch arrives in pieces and leaves in slices.
+   */
+  private final Semaphore requestedMessages = new Semaphore(0);
+
   private volatile boolean isAborted;
 
   @GuardedBy("this")
@@ -48,8 +63,13 @@ final class GuardedCall extends SimpleForwardingServerCall<InputStream, InputStr
   @GuardedBy("this")
   private long reservedBytes;
 
-  GuardedCall(ServerCall<InputStream, InputStream> call, CallResources resources, String token) {
+  GuardedCall(
+      ServerCall<InputStream, InputStream> call,
+      CallResources resources,
+      String token,
+      @Nullable BatchSpool spool) {
     super(call);
+    this.spool = spool;
     this.resources = resources;
     this.token = token;
   }
@@ -60,6 +80,30 @@ final class GuardedCall extends SimpleForwardingServerCall<InputStream, InputStr
     setOnReadyThreshold(READY_THRESHOLD_BYTES);
     resources.expectMessages(RequestCheck.isUpload(this), this::abort);
     return new Requests(handler, headers);
+  }
+
+  @Override
+  public void request(int count) {
+    if (spool == null) {
+      super.request(count);
+    } else {
+      requestedMessages.release(count);
+    }
+  }
+
+  /** Waits until Arrow asks for a message. Returns false if the call has ended. */
+  private boolean awaitRequest() {
+    while (!hasEnded()) {
+      if (Uninterruptibles.tryAcquireUninterruptibly(
+          requestedMessages, Duration.ofMillis(CANCEL_CHECK_MILLIS))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private synchronized boolean hasEnded() {
+    return isClosed || isCancelled();
   }
 
   @Override
@@ -138,12 +182,18 @@ final class GuardedCall extends SimpleForwardingServerCall<InputStream, InputStr
     /** Null until an upload has its first message, for which Arrow would wait without end. */
     private ServerCall.@Nullable Listener<InputStream> method;
 
+    /** Whether a message was dropped, after which Arrow must not see a normal end of the stream. */
+    private boolean hasDroppedMessage;
+
     Requests(ServerCallHandler<InputStream, InputStream> handler, Metadata headers) {
       this.handler = handler;
       this.headers = headers;
       this.check = new RequestCheck(GuardedCall.this);
       if (RequestCheck.isUpload(GuardedCall.this)) {
         request(1);
+        if (spool != null) {
+          delegate().request(1);
+        }
       } else {
         method = handler.startCall(GuardedCall.this, headers);
       }
@@ -156,25 +206,45 @@ final class GuardedCall extends SimpleForwardingServerCall<InputStream, InputStr
       }
       try {
         byte[] bytes = message.readAllBytes();
-        boolean followsSchema = check.hasSchema();
-        int bodyBytes = check.accept(bytes);
-        if (method == null) {
-          // If the schema beside it were invalid, Arrow would never deliver the descriptor.
-          byte[] descriptor = RequestCheck.descriptorOf(bytes);
-          method = handler.startCall(GuardedCall.this, headers);
-          method.onMessage(new ByteArrayInputStream(descriptor));
-        }
-        method.onMessage(new ByteArrayInputStream(bytes));
-        if (followsSchema) {
-          releaseCopies(bytes.length - bodyBytes, bodyBytes);
+        if (spool == null) {
+          deliver(bytes);
+        } else if (!hasDroppedMessage) {
+          spool.accept(bytes, check, this::deliverOnRequest);
+          delegate().request(1);
         }
       } catch (RequestCheck.RefusedRequestException e) {
         abort(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
       } catch (IOException | RuntimeException e) {
         LOG.debug("a Flight request cannot be read", e);
+        Status status = Status.fromThrowable(e);
         abort(
-            Status.INVALID_ARGUMENT.withDescription(
-                "The request is not a valid message of Arrow Flight."));
+            status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+                ? status
+                : Status.INVALID_ARGUMENT.withDescription(
+                    "The request is not a valid message of Arrow Flight."));
+      }
+    }
+
+    private boolean deliverOnRequest(byte[] bytes) throws IOException {
+      hasDroppedMessage = !awaitRequest();
+      if (!hasDroppedMessage) {
+        deliver(bytes);
+      }
+      return !hasDroppedMessage;
+    }
+
+    private void deliver(byte[] bytes) throws IOException {
+      boolean followsSchema = check.hasSchema();
+      int bodyBytes = check.accept(bytes);
+      if (method == null) {
+        // If the schema beside it were invalid, Arrow would never deliver the descriptor.
+        byte[] descriptor = RequestCheck.descriptorOf(bytes);
+        method = handler.startCall(GuardedCall.this, headers);
+        method.onMessage(new ByteArrayInputStream(descriptor));
+      }
+      method.onMessage(new ByteArrayInputStream(bytes));
+      if (followsSchema) {
+        releaseCopies(bytes.length - bodyBytes, bodyBytes);
       }
     }
 
@@ -193,7 +263,9 @@ final class GuardedCall extends SimpleForwardingServerCall<InputStream, InputStr
     public void onHalfClose() {
       if (method == null) {
         abort(Status.INVALID_ARGUMENT.withDescription("The upload has no message."));
-      } else if (!isAborted) {
+      } else if (spool != null && spool.isInMessage()) {
+        abort(Status.INVALID_ARGUMENT.withDescription("The upload ends within a message."));
+      } else if (!isAborted && !hasDroppedMessage) {
         method.onHalfClose();
       }
     }
@@ -223,6 +295,9 @@ final class GuardedCall extends SimpleForwardingServerCall<InputStream, InputStr
           method.onComplete();
         }
       } finally {
+        if (spool != null) {
+          spool.close();
+        }
         resources.release();
       }
     }

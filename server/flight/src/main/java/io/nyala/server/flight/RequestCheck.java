@@ -7,6 +7,7 @@ import com.google.protobuf.WireFormat;
 import io.grpc.ServerCall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.IntFunction;
 import org.apache.arrow.flatbuf.Buffer;
 import org.apache.arrow.flatbuf.DictionaryBatch;
@@ -66,7 +67,7 @@ final class RequestCheck {
   private final boolean isUpload;
   private final boolean isAction;
 
-  private boolean hasSchema;
+  private @Nullable Schema schema;
   private int dictionariesInARow;
   private int protobufFields;
   private long schemaBytes;
@@ -99,7 +100,14 @@ final class RequestCheck {
   }
 
   boolean hasSchema() {
-    return hasSchema;
+    return schema != null;
+  }
+
+  /** Returns the columns of an upload as they were sent; none before its schema. */
+  List<org.apache.arrow.vector.types.pojo.Field> columns() {
+    return schema == null
+        ? List.of()
+        : org.apache.arrow.vector.types.pojo.Schema.convertSchema(schema).getFields();
   }
 
   /** Returns a message with only the descriptor of an upload's first message. */
@@ -154,7 +162,7 @@ final class RequestCheck {
     }
   }
 
-  private void checkHeader(ByteString header, int bodyBytes) throws RefusedRequestException {
+  void checkHeader(ByteString header, int bodyBytes) throws RefusedRequestException {
     if (header.isEmpty()) {
       return;
     }
@@ -162,9 +170,8 @@ final class RequestCheck {
 
     switch (message.headerType()) {
       case MessageHeader.Schema -> {
-        require(!hasSchema, "the upload has two schemas");
-        hasSchema = true;
-        Schema schema = (Schema) message.header(new Schema());
+        require(!hasSchema(), "the upload has two schemas");
+        schema = (Schema) message.header(new Schema());
         chargeMetadata(schema.customMetadataLength(), schema::customMetadata);
         chargeColumns(schema.fieldsLength(), schema::fields, 0);
       }
@@ -220,7 +227,7 @@ final class RequestCheck {
   }
 
   private void checkBatch(RecordBatch batch, int bodyBytes) throws RefusedRequestException {
-    require(hasSchema, "a batch comes before the schema");
+    require(hasSchema(), "a batch comes before the schema");
     require(batch.compression() == null, "its batch is compressed; turn compression off");
     requireWithin(batch.length(), Integer.MAX_VALUE);
     requireWithin(batch.nodesLength(), MAX_BATCH_PARTS);
@@ -250,7 +257,7 @@ final class RequestCheck {
     require(value >= 0 && value <= max, "a length or offset in its batch is out of range");
   }
 
-  private static void require(boolean condition, String problem) throws RefusedRequestException {
+  static void require(boolean condition, String problem) throws RefusedRequestException {
     if (!condition) {
       throw new RefusedRequestException(problem);
     }

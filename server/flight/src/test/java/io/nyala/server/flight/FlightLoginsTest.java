@@ -48,7 +48,7 @@ class FlightLoginsTest {
             new FlightPortOptions(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Optional.of(TestFlightPort.tls(TestFlightPort.keyStore())),
-                new FlightMemory(64 << 20),
+                TestFlightPort.memory(64 << 20),
                 100,
                 Duration.ofMinutes(2),
                 Duration.ZERO,

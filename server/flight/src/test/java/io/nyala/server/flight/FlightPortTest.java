@@ -81,7 +81,7 @@ class FlightPortTest {
             new FlightPortOptions(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Optional.of(TestFlightPort.tls(keyStore)),
-                new FlightMemory(32 << 20),
+                TestFlightPort.memory(32 << 20),
                 maxConnections,
                 loginTimeout,
                 idleTimeout,
@@ -99,7 +99,10 @@ class FlightPortTest {
     }
     if (port != null) {
       try {
-        await(() -> port.server().openCallCount() == 0 && port.server().usedMemoryBytes() == 0);
+        await(() ->
+            port.server().openCallCount() == 0
+                && port.server().usedMemoryBytes() == 0
+                && port.server().spooledBytes() == 0);
       } finally {
         port.close();
       }
@@ -159,10 +162,8 @@ class FlightPortTest {
       call(stalled, "DoGet").send(ticket(1_000)).end();
     }
     FlightClient client = port.client();
-    await(
-        () ->
-            port.allocator().getAllocatedMemory() == 0
-                && port.server().usedMemoryBytes() > 9 << 20);
+    await(() ->
+        port.allocator().getAllocatedMemory() == 0 && port.server().usedMemoryBytes() > 9 << 20);
     assertThatThrownBy(
             () -> {
               try (FlightStream more =
@@ -328,6 +329,25 @@ class FlightPortTest {
   }
 
   @Test
+  void aLargeMessageThatIsCutOrTooLongIsRefused() throws Exception {
+    start();
+    byte[] descriptor = first(ByteString.EMPTY).build().toByteArray();
+    // The first stream ends between two pieces, and the second within one.
+    assertThat(
+            call(raw(), "DoPut").send(descriptor).send((1 << 20) + 9, new byte[9]).end().status())
+        .contains("ends within a message");
+    assertThat(
+            call(raw(), "DoPut").send(descriptor).send((1 << 20) + 9, new byte[20]).end().status())
+        .isNotEqualTo("0");
+    assertThat(call(raw(), "DoPut").send(descriptor).send(0xffff_0009, new byte[9]).status())
+        .contains("more than 1024 MiB");
+    RawFlightClient vanishing =
+        call(raw(), "DoPut").send(descriptor).send((1 << 20) + 9, new byte[9]);
+    await(() -> port.server().spooledBytes() == (1 << 20) + 9);
+    vanishing.close();
+  }
+
+  @Test
   @Tag("ci")
   void malformedRequestsAreRefusedAndLeaveNothing() throws Exception {
     start();
@@ -470,10 +490,11 @@ class FlightPortTest {
 
   @Test
   void memoryStaysWithinHalfOfTheDirectMemory() {
-    assertThat(FlightMemory.of(0, 3L << 30).totalBytes()).isEqualTo(1L << 30);
-    assertThat(FlightMemory.of(1L << 30, 2L << 30).totalBytes()).isEqualTo(1L << 30);
-    assertThatThrownBy(() -> FlightMemory.of(1L << 30, 1L << 30))
+    assertThat(FlightMemory.chooseBytes(0, 3L << 30)).isEqualTo(1L << 30);
+    assertThat(FlightMemory.chooseBytes(1L << 30, 2L << 30)).isEqualTo(1L << 30);
+    assertThatThrownBy(() -> FlightMemory.chooseBytes(1L << 30, 1L << 30))
         .hasMessageContaining("-XX:MaxDirectMemorySize");
-    assertThatThrownBy(() -> FlightMemory.of(1 << 20, 1L << 30)).hasMessageContaining("at least");
+    assertThatThrownBy(() -> FlightMemory.chooseBytes(1 << 20, 1L << 30))
+        .hasMessageContaining("at least");
   }
 }

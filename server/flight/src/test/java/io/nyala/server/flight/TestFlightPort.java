@@ -88,16 +88,26 @@ public final class TestFlightPort implements AutoCloseable {
       LoginAudit audit,
       Function<BufferAllocator, ? extends FlightProducer> producers)
       throws IOException {
-    FlightPortOptions options =
-        new FlightPortOptions(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            Optional.of(tls(keyStore())),
-            new FlightMemory(320 << 20),
-            1_000,
-            Duration.ofMinutes(2),
-            Duration.ZERO,
-            FlightPortOptions.DEFAULT_KEEP_ALIVE);
-    return new TestFlightPort(options, identities, audit, Clock.systemUTC(), producers);
+    return new TestFlightPort(options(320 << 20), identities, audit, Clock.systemUTC(), producers);
+  }
+
+  public static TestFlightPort start(
+      long memoryBytes, Function<BufferAllocator, ? extends FlightProducer> producers)
+      throws IOException {
+    LoginAudit audit = new LoginAudit(entry -> {}, Clock.systemUTC());
+    return new TestFlightPort(
+        options(memoryBytes), identities(), audit, Clock.systemUTC(), producers);
+  }
+
+  private static FlightPortOptions options(long memoryBytes) throws IOException {
+    return new FlightPortOptions(
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+        Optional.of(tls(keyStore())),
+        memory(memoryBytes),
+        1_000,
+        Duration.ofMinutes(2),
+        Duration.ZERO,
+        FlightPortOptions.DEFAULT_KEEP_ALIVE);
   }
 
   /** The user bob is one of the analysts, whom hue may impersonate. */
@@ -123,6 +133,10 @@ public final class TestFlightPort implements AutoCloseable {
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  static FlightMemory memory(long bytes) {
+    return new FlightMemory(bytes, KEYS);
   }
 
   static Path keyStore() {

@@ -272,10 +272,8 @@ final class ArrowResultEncoderTest {
   @Test
   void zonesHaveNamesThatClientsKnow() {
     assertThat(Stream.of("Z", "Europe/Paris", "GMT+2", "-08:00", "UTC+05:30"))
-        .map(
-            id ->
-                ArrowSchemas.field(
-                    "t", DataType.TIMESTAMPLOCALTZ, ZoneId.of(id), TimestampUnit.MICROS))
+        .map(id ->
+            ArrowSchemas.field("t", DataType.TIMESTAMPLOCALTZ, ZoneId.of(id), TimestampUnit.MICROS))
         .map(field -> ((ArrowType.Timestamp) field.getType()).getTimezone())
         .containsExactly("UTC", "Europe/Paris", "Etc/GMT-2", "Etc/GMT+8", "+05:30");
   }
@@ -307,7 +305,7 @@ final class ArrowResultEncoderTest {
     return encoder;
   }
 
-  private static ResultSchema schemaOf(List<DataType> types) {
+  static ResultSchema schemaOf(List<DataType> types) {
     return new ResultSchema(
         IntStream.range(0, types.size())
             .mapToObj(i -> new ResultColumn("c" + i, types.get(i), ""))
