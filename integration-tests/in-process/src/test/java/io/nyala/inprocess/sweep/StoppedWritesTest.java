@@ -39,13 +39,21 @@ final class StoppedWritesTest {
   private static final String DONE = "done";
   private static final String UNKNOWN = "40003";
 
-  /** A statement on the table {@code %1$s}, the fault point that holds it, and the table's kind. */
-  private record HeldStep(String sql, String point, boolean isTransactional) {}
+  /** A statement on the table {@code %1$s}, and the fault point or metastore call that holds it. */
+  private record HeldStep(String sql, String point, boolean isTransactional) {
+    void runOnArrival(Runnable action) {
+      if (point.startsWith("storage.")) {
+        server.atFaultPoint(point, action);
+      } else {
+        server.metastore().beforeCall(point, action);
+      }
+    }
+  }
 
   private static final String INSERT = "INSERT INTO %1$s VALUES (2)";
   private static final String OVERWRITE = "INSERT OVERWRITE TABLE %1$s VALUES (2)";
   private static final String CREATE = "CREATE TABLE %1$s_new AS SELECT 2 AS i";
-  private static final String RENAME = "ALTER TABLE %1$s RENAME TO %1$s_new";
+  private static final String DEFINE = "CREATE TABLE %1$s_new (i INT)";
 
   private static final List<HeldStep> STEPS =
       List.of(
@@ -63,7 +71,7 @@ final class StoppedWritesTest {
           new HeldStep(INSERT, "storage.transaction.before-moves", true),
           new HeldStep(INSERT, "storage.transaction.before-commit", true),
           new HeldStep(INSERT, "storage.transaction.after-commit", true),
-          new HeldStep(RENAME, "storage.move.before-metastore", false));
+          new HeldStep(DEFINE, "create_table", false));
 
   private static final AtomicInteger TABLE_COUNT = new AtomicInteger();
 
@@ -153,17 +161,15 @@ final class StoppedWritesTest {
     }
     for (HeldWrite write : writes) {
       CompletableFuture<Boolean> arrival = new CompletableFuture<>();
-      server.atFaultPoint(
-          write.step.point(),
-          () -> {
-            arrival.complete(true);
-            release.join();
-          });
+      write.step.runOnArrival(() -> {
+        arrival.complete(true);
+        release.join();
+      });
       write.thread.start();
       assertThat(CompletableFuture.anyOf(arrival, write.report))
           .as("%s", write.step)
           .succeedsWithin(Duration.ofSeconds(20));
-      server.atFaultPoint(write.step.point(), () -> {});
+      write.step.runOnArrival(() -> {});
       assertThat(arrival.isDone() || timeoutSeconds > 0).as("%s", write.step).isTrue();
     }
   }
