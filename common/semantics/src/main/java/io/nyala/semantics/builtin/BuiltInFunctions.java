@@ -53,6 +53,7 @@ public final class BuiltInFunctions {
     AggregateFunctions.addTo(table);
     RefusedFunctions.addTo(table);
     table.startExtensions();
+    MiscFunctions.addExtensionsTo(table);
     ImpalaFunctions.addTo(table);
     ImpalaDateFunctions.addTo(table);
     ImpalaForms.addTo(table);

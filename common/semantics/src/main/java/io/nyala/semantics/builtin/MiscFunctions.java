@@ -7,6 +7,7 @@ import static io.nyala.spi.type.DataType.INTERVAL_DAY_TIME;
 import static io.nyala.spi.type.DataType.STRING;
 import static io.nyala.spi.type.DataType.TIMESTAMP;
 
+import io.nyala.semantics.cast.NumberKey;
 import io.nyala.semantics.function.Arguments;
 import io.nyala.semantics.function.FunctionProperties;
 import io.nyala.semantics.function.FunctionTable;
@@ -41,15 +42,13 @@ final class MiscFunctions {
     addJavaMethods(table);
     table
         .scalar("typeof", "typeof(x) - the name of the type of x")
-        .signatureRule(
-            (name, argumentTypes) -> {
-              Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
-              return Signature.scalar(argumentTypes, STRING);
-            })
-        .rewrite(
-            (type, arguments) ->
-                new Expression.Literal(
-                    STRING, NestedTypes.withLowerCaseNames(arguments.get(0).type()).hiveName()));
+        .signatureRule((name, argumentTypes) -> {
+          Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
+          return Signature.scalar(argumentTypes, STRING);
+        })
+        .rewrite((type, arguments) ->
+            new Expression.Literal(
+                STRING, NestedTypes.withLowerCaseNames(arguments.get(0).type()).hiveName()));
     table
         .scalar("uuid", "uuid() - a random UUID, different for each row")
         .properties(FunctionProperties.VOLATILE)
@@ -81,6 +80,14 @@ final class MiscFunctions {
         .kernel(PatternKernels.class, "likeAny");
   }
 
+  /** Declares the functions that Hive lacks, and whose calls the planner adds to a statement. */
+  static void addExtensionsTo(FunctionTable table) {
+    table
+        .scalar("number_key", "number_key(text) - a text that compares as the exact number does")
+        .overload(STRING, STRING)
+        .kernel(NumberKey.class, "append");
+  }
+
   private static void addConversionFunctions(FunctionTable table) {
     declareConversion(table, "boolean", BOOLEAN).alias("udftoboolean");
     declareConversion(table, "tinyint", DataType.TINYINT).alias("udftobyte");
@@ -101,20 +108,17 @@ final class MiscFunctions {
       FunctionTable table, String name, DataType target) {
     return table
         .scalar(name, name + "(x) - CAST(x AS " + target.hiveName().toUpperCase(Locale.ROOT) + ")")
-        .signatureRule(
-            (n, argumentTypes) -> {
-              Arguments.checkArgumentCount(n, argumentTypes, 1, 1);
-              if (!TypeCoercion.isCastable(argumentTypes.get(0), target)) {
-                throw Arguments.wrongTypesError(
-                    n, argumentTypes, n + "(number)  " + n + "(string)");
-              }
-              return Signature.scalar(argumentTypes, target);
-            })
-        .rewrite(
-            (type, arguments) ->
-                arguments.get(0).type().equals(type)
-                    ? arguments.get(0)
-                    : new Expression.Cast(arguments.get(0), type));
+        .signatureRule((n, argumentTypes) -> {
+          Arguments.checkArgumentCount(n, argumentTypes, 1, 1);
+          if (!TypeCoercion.isCastable(argumentTypes.get(0), target)) {
+            throw Arguments.wrongTypesError(n, argumentTypes, n + "(number)  " + n + "(string)");
+          }
+          return Signature.scalar(argumentTypes, target);
+        })
+        .rewrite((type, arguments) ->
+            arguments.get(0).type().equals(type)
+                ? arguments.get(0)
+                : new Expression.Cast(arguments.get(0), type));
   }
 
   private static void addTimestampFunctions(FunctionTable table) {
@@ -138,10 +142,9 @@ final class MiscFunctions {
         .scalar(
             "to_epoch_milli", "to_epoch_milli(timestamp) - milliseconds since 1970-01-01 00:00:00")
         .leakproof()
-        .signatureRule(
-            (name, argumentTypes) ->
-                Signature.scalar(
-                    singleTimestampSignature(name, argumentTypes).parameterTypes(), BIGINT))
+        .signatureRule((name, argumentTypes) ->
+            Signature.scalar(
+                singleTimestampSignature(name, argumentTypes).parameterTypes(), BIGINT))
         .kernel(DateRoundingKernels.class, "toEpochMilli");
     table
         .scalar(
@@ -160,16 +163,15 @@ final class MiscFunctions {
             "datetime_legacy_hybrid_calendar(date | timestamp) - the date of the same day"
                 + " in the hybrid Julian/Gregorian calendar, which uses the Julian calendar"
                 + " before 1582-10-15")
-        .signatureRule(
-            (name, argumentTypes) -> {
-              Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
-              TypeKind kind = argumentTypes.get(0).kind();
-              if (kind != TypeKind.DATE && kind != TypeKind.TIMESTAMP) {
-                throw Arguments.wrongTypesError(
-                    name, argumentTypes, name + "(date)  " + name + "(timestamp)");
-              }
-              return Signature.scalar(argumentTypes, kind == TypeKind.DATE ? DATE : TIMESTAMP);
-            })
+        .signatureRule((name, argumentTypes) -> {
+          Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
+          TypeKind kind = argumentTypes.get(0).kind();
+          if (kind != TypeKind.DATE && kind != TypeKind.TIMESTAMP) {
+            throw Arguments.wrongTypesError(
+                name, argumentTypes, name + "(date)  " + name + "(timestamp)");
+          }
+          return Signature.scalar(argumentTypes, kind == TypeKind.DATE ? DATE : TIMESTAMP);
+        })
         .kernel(DateRoundingKernels.class, "hybridCalendar");
   }
 

@@ -22,7 +22,7 @@ public final class NumberText {
   // The bytes that Hive ignores around a number of each type, with one bit for each byte.
   private static final long DECIMAL_SPACES = 1L << ' ' | 1 << '\t' | 1 << 0x0B | 1 << '\f';
   private static final long INTEGER_SPACES = DECIMAL_SPACES | 1 << '\n' | 1 << '\r' | 0xFL << 0x1C;
-  private static final long DOUBLE_SPACES = -1;
+  static final long DOUBLE_SPACES = -1;
 
   private static final byte[] NAN = {'N', 'a', 'N'};
   private static final byte[] INFINITY = "Infinity".getBytes(StandardCharsets.US_ASCII);

@@ -50,6 +50,7 @@ public final class NullRejection {
           "lower_ascii",
           "impala_divide",
           "impala_timestamp",
+          "number_key",
           "days_add",
           "days_sub",
           "date_trunc",

@@ -6,6 +6,7 @@ import io.nyala.planner.logical.HiveRexBuilder;
 import io.nyala.planner.logical.NyalaFunction;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.translate.LiteralTranslator;
+import io.nyala.semantics.cast.NumberKey;
 import io.nyala.semantics.text.InstantText;
 import io.nyala.semantics.type.DecimalTypes;
 import io.nyala.semantics.type.TypeCoercion;
@@ -34,11 +35,14 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 /**
  * Builds comparisons whose operands may have different types. A constant that is compared with a
  * column is first converted to the column's type, see {@link ComparedConstant}. Then both sides are
- * converted to {@link TypeCoercion#comparisonType}.
+ * converted to {@link TypeCoercion#comparisonType}, or to {@linkplain #needsNumberKeys keys}.
  */
 final class ComparisonBuilder {
   private static final Pattern LOCAL_TIME =
       Pattern.compile("\\d{4}-\\d\\d?-\\d\\d?( \\d\\d?:\\d\\d?:\\d\\d?(\\.\\d+)?)?");
+
+  /** Different numbers with at most this many digits are different as DOUBLE too. */
+  private static final int DIGITS_OF_DOUBLE = 15;
 
   private final CallBuilder callBuilder;
   private final HiveRexBuilder rexBuilder;
@@ -69,7 +73,7 @@ final class ComparisonBuilder {
       // Both sides are NULL literals. The executor still needs a type that it can compare.
       type = DataType.BOOLEAN;
     }
-    RexNode compared = rexBuilder.makeCall(operator, convert(left, type), convert(right, type));
+    RexNode compared = rexBuilder.makeCall(operator, convertAll(List.of(left, right), type));
     if (operator.getKind() != SqlKind.IS_NOT_DISTINCT_FROM) {
       return compared;
     }
@@ -81,6 +85,52 @@ final class ComparisonBuilder {
       conditions.add(callBuilder.andOr(false, List.of(buildIsNull(right), buildIsNotNull(left))));
     }
     return callBuilder.andOr(true, conditions);
+  }
+
+  /** Converts the operands of one comparison, whose common type is given. */
+  private List<RexNode> convertAll(List<RexNode> values, DataType type) {
+    boolean usesKeys = type.equals(DataType.DOUBLE) && needsNumberKeys(values);
+    return values.stream().map(it -> usesKeys ? toNumberKey(it) : convert(it, type)).toList();
+  }
+
+  /**
+   * Returns whether texts are compared with integers or decimals, and DOUBLE has too few digits for
+   * a number's type or for a constant text. All values are then compared by their {@link
+   * NumberKey}. Each side is converted alone, so an equality can still be the key of a hash join.
+   */
+  boolean needsNumberKeys(List<RexNode> values) {
+    boolean hasText = false;
+    boolean hasManyDigits = false;
+    for (RexNode value : values) {
+      DataType type = CallBuilder.typeOf(value);
+      if (type.isCharacter()) {
+        hasText = true;
+        hasManyDigits |= constantText(value).orElse("").length() > DIGITS_OF_DOUBLE;
+      } else if (type.isInteger() || type.kind() == TypeKind.DECIMAL) {
+        hasManyDigits |= DecimalTypes.of(type).precision() > DIGITS_OF_DOUBLE;
+      } else if (type.kind() != TypeKind.VOID) {
+        return false;
+      }
+    }
+    return hasText
+        && hasManyDigits
+        && spark.isEmpty()
+        && values.stream().anyMatch(value -> CallBuilder.typeOf(value).isNumeric());
+  }
+
+  /** Returns the key of a number or a text. The key of a constant is a literal, as IN needs it. */
+  RexNode toNumberKey(RexNode value) {
+    return constantText(value)
+        .<RexNode>map(text -> rexBuilder.literal(NumberKey.of(text).orElse(null), DataType.STRING))
+        .orElseGet(() ->
+            callBuilder.call(
+                "number_key", List.of(callBuilder.convert(value, DataType.STRING)), Location.NONE));
+  }
+
+  private static Optional<String> constantText(RexNode value) {
+    return CallBuilder.describeArgument(value) instanceof Literal literal
+        ? Optional.ofNullable(literal.value()).map(String::valueOf)
+        : Optional.empty();
   }
 
   /** Converts an operand. As for a TIMESTAMP, a text for an instant may lack leading zeros. */
@@ -184,15 +234,15 @@ final class ComparisonBuilder {
   RexNode buildBetween(RexNode value, RexNode low, RexNode high, Location location) {
     RexNode lowerBound = convertBetweenBound(value, low);
     RexNode upperBound = convertBetweenBound(value, high);
-    DataType type = commonType(List.of(value, lowerBound, upperBound), location);
-    RexNode converted = convert(value, type);
+    List<RexNode> operands = List.of(value, lowerBound, upperBound);
+    List<RexNode> converted = convertAll(operands, commonType(operands, location));
     return callBuilder.andOr(
         true,
         List.of(
             rexBuilder.makeCall(
-                SqlStdOperatorTable.GREATER_THAN_OR_EQUAL, converted, convert(lowerBound, type)),
+                SqlStdOperatorTable.GREATER_THAN_OR_EQUAL, converted.get(0), converted.get(1)),
             rexBuilder.makeCall(
-                SqlStdOperatorTable.LESS_THAN_OR_EQUAL, converted, convert(upperBound, type))));
+                SqlStdOperatorTable.LESS_THAN_OR_EQUAL, converted.get(0), converted.get(2))));
   }
 
   /**
@@ -221,32 +271,32 @@ final class ComparisonBuilder {
     Map<DataType, List<RexNode>> byType = new LinkedHashMap<>();
     for (RexNode element : elements) {
       (valueIsColumn ? convertForComparison(value, element) : Optional.of(element))
-          .ifPresent(
-              convertedElement ->
-                  byType
-                      .computeIfAbsent(
-                          commonType(List.of(value, convertedElement), location),
-                          type -> new ArrayList<>())
-                      .add(convertedElement));
+          .ifPresent(convertedElement ->
+              byType
+                  .computeIfAbsent(
+                      commonType(List.of(value, convertedElement), location),
+                      type -> new ArrayList<>())
+                  .add(convertedElement));
     }
     if (byType.isEmpty()) {
       return rexBuilder.literal(false, DataType.BOOLEAN);
     }
     List<RexNode> alternatives = new ArrayList<>();
-    byType.forEach(
-        (type, sameTypeElements) ->
-            alternatives.addAll(buildInCallAndEqualities(value, sameTypeElements, type)));
+    byType.forEach((type, sameTypeElements) ->
+        alternatives.addAll(buildInCallAndEqualities(value, sameTypeElements, type)));
     return callBuilder.andOr(false, alternatives);
   }
 
   private List<RexNode> buildInCallAndEqualities(
       RexNode value, List<RexNode> elements, DataType common) {
     DataType type = common.kind() == TypeKind.VOID ? DataType.BOOLEAN : common;
-    RexNode left = convert(value, type);
+    List<RexNode> operands = new ArrayList<>(List.of(value));
+    operands.addAll(elements);
+    List<RexNode> all = convertAll(operands, type);
+    RexNode left = all.get(0);
     List<RexNode> constants = new ArrayList<>(List.of(left));
     List<RexNode> alternatives = new ArrayList<>();
-    for (RexNode element : elements) {
-      RexNode converted = convert(element, type);
+    for (RexNode converted : all.subList(1, all.size())) {
       if (converted instanceof RexLiteral) {
         constants.add(converted);
       } else {
@@ -309,11 +359,10 @@ final class ComparisonBuilder {
     DataType common = type;
     boolean allLiteralsFit =
         values.stream()
-            .allMatch(
-                value ->
-                    !(value instanceof RexLiteral literal)
-                        || literal.isNull()
-                        || callBuilder.convertLiteralExactly(literal, common).isPresent());
+            .allMatch(value ->
+                !(value instanceof RexLiteral literal)
+                    || literal.isNull()
+                    || callBuilder.convertLiteralExactly(literal, common).isPresent());
     return allLiteralsFit ? Optional.of(common) : Optional.empty();
   }
 }

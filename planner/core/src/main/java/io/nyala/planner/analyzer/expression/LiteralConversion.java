@@ -14,12 +14,8 @@ import java.util.regex.Pattern;
  * list of constants. If this class cannot convert a literal, the caller builds a CAST.
  */
 final class LiteralConversion {
-  /**
-   * Matches the strings that may be converted to an integer type: those with up to 15 digits. Hive
-   * compares a string with an integer by converting both to DOUBLE. A DOUBLE holds 15 digits
-   * exactly, so comparing these strings as integers gives the same result as Hive.
-   */
-  private static final Pattern INTEGER_OF_AT_MOST_15_DIGITS = Pattern.compile("-?[0-9]{1,15}");
+  /** Matches the strings that may be converted to an integer type. */
+  private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,19}");
 
   private LiteralConversion() {}
 
@@ -38,7 +34,7 @@ final class LiteralConversion {
       return convertExactly(number, type);
     }
     if (value instanceof String text && type.isInteger()) {
-      return INTEGER_OF_AT_MOST_15_DIGITS.matcher(text).matches()
+      return INTEGER.matcher(text).matches()
           ? convertExactly(new BigDecimal(text), type)
           : Optional.empty();
     }

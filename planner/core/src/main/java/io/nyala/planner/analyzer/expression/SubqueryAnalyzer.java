@@ -5,11 +5,11 @@ import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.logical.AggregateBuilder;
-import io.nyala.planner.logical.RelTypes;
 import io.nyala.planner.logical.SingleValueAggregate;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.Query;
 import io.nyala.planner.parser.SqlExpression;
+import io.nyala.semantics.cast.NumberKey;
 import io.nyala.semantics.type.TypeCoercion;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.type.DataType;
@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Aggregate;
 import org.apache.calcite.rel.core.Filter;
@@ -225,14 +226,20 @@ final class SubqueryAnalyzer {
         && types.stream().anyMatch(type -> type.isNumeric() && !type.equals(DataType.DOUBLE));
   }
 
-  /** Converts a side of an equality to DOUBLE; see {@link #hasUnmatchedNumber}. */
-  private RexNode toNumberOrUnmatched(RexNode value) {
-    RexNode number = callBuilder.convert(value, DataType.DOUBLE);
+  /**
+   * Returns a side of an equality; see {@link #hasUnmatchedNumber}.
+   *
+   * @param number the value as a DOUBLE or as a {@link NumberKey}
+   */
+  private RexNode orUnmatched(RexNode value, RexNode number) {
     if (!CallBuilder.typeOf(value).isCharacter()) {
       return number;
     }
     RexNode converts = callBuilder.comparisonBuilder().buildIsNullOrConvertible(value, number);
-    RexNode unmatched = callBuilder.literal(Double.MAX_VALUE, DataType.DOUBLE);
+    RexNode unmatched =
+        CallBuilder.typeOf(number).isCharacter()
+            ? callBuilder.literal(NumberKey.UNMATCHED, DataType.STRING)
+            : callBuilder.literal(Double.MAX_VALUE, DataType.DOUBLE);
     return callBuilder.call("if", List.of(converts, number, unmatched), Location.NONE);
   }
 
@@ -310,6 +317,7 @@ final class SubqueryAnalyzer {
     List<RexNode> projected = new ArrayList<>();
     List<RexNode> conditions = new ArrayList<>();
     List<String> names = new ArrayList<>();
+    ComparisonBuilder comparisons = callBuilder.comparisonBuilder();
     boolean typesUnchanged = true;
     for (int i = 0; i < left.size(); i++) {
       DataType right = subquery.fields().get(i).type();
@@ -321,17 +329,19 @@ final class SubqueryAnalyzer {
                   () -> ComparisonBuilder.incomparableTypesError(leftType, right, location));
       RexNode column = RexInputRef.of(i, subquery.rel().getRowType());
       boolean usesUnmatched = isEquality && hasUnmatchedNumber(left.get(i), column);
-      converted.add(
-          usesUnmatched
-              ? toNumberOrUnmatched(left.get(i))
-              : callBuilder.convert(left.get(i), type));
-      projected.add(
-          usesUnmatched ? toNumberOrUnmatched(column) : callBuilder.convert(column, type));
+      boolean usesKeys = comparisons.needsNumberKeys(List.of(left.get(i), column));
+      UnaryOperator<RexNode> conversion =
+          value -> {
+            RexNode side =
+                usesKeys ? comparisons.toNumberKey(value) : callBuilder.convert(value, type);
+            return usesUnmatched ? orUnmatched(value, side) : side;
+          };
+      converted.add(conversion.apply(left.get(i)));
+      projected.add(conversion.apply(column));
       names.add("_c" + i);
-      typesUnchanged &= RelTypes.toDataType(projected.get(i).getType()).equals(right);
+      typesUnchanged &= projected.get(i).equals(column);
       if (isEquality && !usesUnmatched && ComparisonBuilder.conversionCanYieldNull(column, type)) {
-        conditions.add(
-            callBuilder.comparisonBuilder().buildIsNullOrConvertible(column, projected.get(i)));
+        conditions.add(comparisons.buildIsNullOrConvertible(column, projected.get(i)));
       }
     }
     RelNode rel = subquery.rel();

@@ -1,0 +1,68 @@
+package io.nyala.inprocess.formats;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Statements that are easily misread get the answer that their writer means, or an error. */
+final class IntendedAnswersTest extends FormatFixture {
+  private void createLongIds() {
+    run(
+        "create table users stored as orc as select explode(array(2012037927747854336L,"
+            + " 2012037927747854337L, 2012037927747854338L)) as id",
+        "create table events stored as orc as select explode(array('2012037927747854337', 'x',"
+            + " '2012037927747854337.5')) as id");
+  }
+
+  @Test
+  void longIdsMatchOnlyTheirOwnText() {
+    createLongIds();
+    for (String rest :
+        List.of(
+            "join events e on u.id = e.id",
+            "join events e using (id)",
+            "join events e on u.id <=> e.id",
+            "join events e on cast(u.id as decimal(38,2)) = cast(e.id as varchar(30))",
+            "where id in (select id from events)",
+            "where not (id not in (select id from events))",
+            "where exists (select 1 from events e where e.id = u.id)",
+            "where id + 0 in ('2012037927747854337.0', '7.5')",
+            "where cast(id as string) in (2012037927747854337, 7)",
+            "where id between '2012037927747854336.5' and '2012037927747854337.5'",
+            "where id > '2012037927747854336.1' and id < any (select id from events)",
+            "where case cast(id as string) when id - id % 4 + 1 then true end")) {
+      assertThat(run("select u.id from users u " + rest))
+          .as(rest)
+          .isEqualTo("[[2012037927747854337]]");
+    }
+    assertThat(run("select id from events where id not in (select id from users) order by id"))
+        .isEqualTo("[[2012037927747854337.5], [x]]");
+    assertThat(run("select 1 = '1.0000000000000000001', 1L = '1e0', 1L = 'x', 1L < 'NaN'"))
+        .isEqualTo("[[false, true, null, true]]");
+  }
+
+  @Test
+  void longIdsPruneAndChangeOnlyTheirOwnRows() {
+    createLongIds();
+    run(
+        "create table parts (n int) partitioned by (id string)",
+        "insert into parts select 1, cast(id as string) from users",
+        "create table by_number (n int) partitioned by (id bigint)",
+        "insert into by_number select 1, id from users",
+        "create table target (id bigint, n int) stored by iceberg",
+        "insert into target select id, 0 from users",
+        "merge into target t using events e on t.id = e.id when matched then update set n = 1");
+    for (String query :
+        List.of(
+            "select id from target where n = 1",
+            "select id from parts where id = 2012037927747854337",
+            "select b.id from by_number b join events e on b.id = e.id")) {
+      assertThat(run(query)).as(query).isEqualTo("[[2012037927747854337]]");
+    }
+    assertThat(run("explain select n from parts where id = 2012037927747854337"))
+        .contains("partitions 1/3");
+    assertThat(run("explain select 1 from users u join events e on u.id = e.id"))
+        .contains("Join inner on $key0 = $key0");
+  }
+}
