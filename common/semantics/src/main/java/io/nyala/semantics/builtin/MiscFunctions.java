@@ -86,6 +86,13 @@ final class MiscFunctions {
         .scalar("number_key", "number_key(text) - a text that compares as the exact number does")
         .overload(STRING, STRING)
         .kernel(NumberKey.class, "append");
+    table
+        .scalar(
+            "assert_time_unit",
+            "assert_time_unit(number) - true, or an error if CAST to TIMESTAMP may mistake the number's unit")
+        .overload(BOOLEAN, BIGINT)
+        .overload(BOOLEAN, DataType.DOUBLE)
+        .kernel(MiscKernels.class, "assertTimeUnit");
   }
 
   private static void addConversionFunctions(FunctionTable table) {

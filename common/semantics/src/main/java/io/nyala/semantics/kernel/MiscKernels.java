@@ -10,9 +10,41 @@ import javax.crypto.Cipher;
 import javax.crypto.KeyGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Implements the SQL functions assert_true, enforce_constraint and uuid. */
+/** Implements the SQL functions that assert a condition, and uuid. */
 public final class MiscKernels {
+  /** As seconds, this distance from 1970 is over 3,000 years. As milliseconds it is 3 years. */
+  private static final long UNIT_BOUNDARY = 100_000_000_000L;
+
+  private static final long MILLIS_BEFORE_YEAR_10000 = 253_402_300_800_000L;
+
   private MiscKernels() {}
+
+  /** Returns true, or throws if an integer looks like another unit than milliseconds since 1970. */
+  public static boolean assertTimeUnit(long millis) {
+    if ((millis != 0 && millis > -UNIT_BOUNDARY && millis < UNIT_BOUNDARY)
+        || millis >= MILLIS_BEFORE_YEAR_10000
+        || millis <= -MILLIS_BEFORE_YEAR_10000) {
+      throw timeUnitError("the integer " + millis + " as milliseconds");
+    }
+    return true;
+  }
+
+  /** Returns true, or throws if a fraction looks like a smaller unit than seconds since 1970. */
+  public static boolean assertTimeUnit(double seconds) {
+    if (Double.isFinite(seconds) && Math.abs(seconds) >= UNIT_BOUNDARY) {
+      throw timeUnitError("the number " + seconds + " as seconds");
+    }
+    return true;
+  }
+
+  private static NyalaException timeUnitError(String reading) {
+    return new NyalaException(
+        ErrorCode.SEMANTIC_ERROR,
+        "CAST to TIMESTAMP would read "
+            + reading
+            + " since 1970, but its size suggests another unit. Write to_timestamp(x) for whole"
+            + " seconds, or unix_micros_to_utc_timestamp(x * 1000) for milliseconds");
+  }
 
   /**
    * Returns SQL NULL if the condition is true. Throws an error if the condition is false or NULL.

@@ -67,7 +67,7 @@ final class SettingsUnderPoliciesTest {
       z in (s, '2021-01-01'); cast(to_date(s) as timestamp with local time zone); coalesce(z, s)
       z + interval 1 month; z - interval 5 hours; z - cast(s as timestamp); cast(z as bigint)
       z > '2020-01-02T03:00'; z > '2020-1-2 3:0:0'; z > '2020-01-02T03:00:00Z'
-      current_date; current_timestamp; now(); current_database(); cast(n as timestamp)
+      current_date; current_timestamp; now(); current_database(); cast(n + 100000000000 as timestamp)
       cast(cast(s as timestamp) as bigint); length('é'); "s"; `n`; 1 / 0; upper('a')
       (select max(unix_timestamp(z)) from t); (select max(k) from lookup); (select * from of_impala)
       (select k from lookup group by 1 order by 1 desc limit 1)

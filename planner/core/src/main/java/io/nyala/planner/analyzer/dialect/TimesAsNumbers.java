@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * number seconds. The setting {@value #STRICT} decides about casts:
  *
  * <ul>
- *   <li>not set: they answer as in Hive 3, in UTC
+ *   <li>not set: they answer as in Hive 3, in UTC, but fail for a number whose unit is doubtful
  *   <li>false: they answer as in Hive 4, and times can also be compared with numbers
  *   <li>true: they are refused
  * </ul>
@@ -69,6 +69,16 @@ public final class TimesAsNumbers {
         : call.call("impala_timestamp", call.cast(0, ImpalaCasts.SECONDS));
   }
 
+  /** Writers often mean seconds where Hive reads milliseconds, and the reverse. */
+  private static RexNode withUnitCheck(Invocation cast, RexNode timestamp) {
+    if (isLenient(cast) || cast.kind(0) == TypeKind.BOOLEAN) {
+      return timestamp;
+    }
+    RexNode number = cast.cast(0, cast.type(0).isInteger() ? BIGINT : DOUBLE);
+    return cast.call(
+        "if", cast.call("assert_time_unit", number), timestamp, cast.nullOf(DataType.TIMESTAMP));
+  }
+
   private static @Nullable RexNode cast(Invocation cast) {
     if (cast.kind(1) == TypeKind.TIMESTAMP
         && cast.is(0, ImpalaCasts::isNumberOrBoolean)
@@ -76,7 +86,7 @@ public final class TimesAsNumbers {
       return cast.type(0).isInteger()
               && cast.factory().isOn("hive.int.timestamp.conversion.in.seconds", false)
           ? cast.call("impala_timestamp", cast.cast(0, BIGINT))
-          : toTimestamp(cast);
+          : withUnitCheck(cast, toTimestamp(cast));
     }
     boolean isTime = isTimestamp(cast, 0) || cast.kind(0) == TypeKind.DATE;
     if (!isTime || !cast.is(1, ImpalaCasts::isNumberOrBoolean) || !allowsCasts(cast)) {
