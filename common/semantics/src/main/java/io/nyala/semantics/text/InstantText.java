@@ -45,11 +45,10 @@ public final class InstantText {
   private final ByteRange zoneText = new ByteRange();
   private final ZonesByName zones = new ZonesByName(InstantText::parseZone);
   private final ZonesByName isoOffsets =
-      new ZonesByName(
-          name ->
-              parseZone(
-                  name.replaceFirst("^([+-]\\d\\d)$", "$100")
-                      .replaceFirst("^([+-]\\d\\d)(\\d\\d)$", "$1:$2")));
+      new ZonesByName(name ->
+          parseZone(
+              name.replaceFirst("^([+-]\\d\\d)$", "$100")
+                  .replaceFirst("^([+-]\\d\\d)(\\d\\d)$", "$1:$2")));
 
   /** Appends an instant as local time in a zone, followed by the name of the zone. */
   public static void append(
@@ -102,23 +101,26 @@ public final class InstantText {
 
   /**
    * Parses an instant for CAST. Drops any fractional digits beyond nanoseconds, and then works like
-   * {@link #read}. Unlike Hive, also accepts the form of ISO 8601 with a T. In that form, the
-   * seconds are optional, and an offset can be +HH or +HHmm.
+   * {@link #read}. Unlike Hive, also accepts a time without seconds, and the form of ISO 8601 with
+   * a T. In that form, an offset can be +HH or +HHmm.
    */
   public void castToInstant(
       ByteRange text, ZoneId defaultZone, TimestampHolder result, NullFlag nullFlag) {
     cursor.open(text);
     cursor.rewindAndTrimToNanos();
     nullFlag.isNull =
-        !read(cursor, ' ', defaultZone, result) && !readIso(text, defaultZone, result);
+        !read(cursor, ' ', defaultZone, result) && !readLeniently(text, defaultZone, result);
   }
 
-  private boolean readIso(ByteRange text, ZoneId defaultZone, TimestampHolder result) {
+  private boolean readLeniently(ByteRange text, ZoneId defaultZone, TimestampHolder result) {
     cursor.open(text);
-    return readDate(cursor, result)
-        && cursor.accept('T')
+    if (!readDate(cursor, result)) {
+      return false;
+    }
+    boolean isIso = cursor.accept('T');
+    return (isIso || cursor.accept(' '))
         && readTimeOfDay(cursor, true, result)
-        && readZoneAndConvertToInstant(cursor, isoOffsets, defaultZone, result);
+        && readZoneAndConvertToInstant(cursor, isIso ? isoOffsets : zones, defaultZone, result);
   }
 
   /**

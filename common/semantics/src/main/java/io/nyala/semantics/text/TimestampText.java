@@ -15,9 +15,9 @@ import io.nyala.semantics.value.TimestampHolder;
  *       common.type.Timestamp.valueOf} does. This method is used for the fields of text files and
  *       for the argument of unix_timestamp.
  *   <li>{@link #castToTimestamp} accepts a time of day with or without a zone; the zone has no
- *       effect. If anything else follows the date, the time is midnight. This method is used for
- *       CAST and implicit conversions, and follows Hive's {@code
- *       PrimitiveObjectInspectorUtils.getTimestampFromString}.
+ *       effect. Unlike in Hive, the seconds are optional. If anything else follows the date, the
+ *       time is midnight. This method is used for CAST and implicit conversions, and follows Hive's
+ *       {@code PrimitiveObjectInspectorUtils.getTimestampFromString}.
  * </ul>
  *
  * <p>Not thread-safe; each call site of a SQL function has its own instance.
@@ -124,7 +124,7 @@ public final class TimestampText {
         return;
       }
       cursor.reset();
-      if (acceptsTimeOnly && readTimeOfDay(0, result)) {
+      if ((acceptsTimeOnly && readTimeOfDay(0, result)) || readTimeWithoutSeconds(result)) {
         return;
       }
     }
@@ -179,6 +179,28 @@ public final class TimestampText {
     }
     result.set(seconds + hour * 3600 + minute * 60 + second, nanos);
     return cursor.isAtEnd();
+  }
+
+  /** Parses {@code y-M-d H:m}, with a space or a T. AM, PM or a zone may follow. */
+  private boolean readTimeWithoutSeconds(TimestampHolder result) {
+    cursor.reset();
+    long day = readDate(4);
+    long hour = cursor.accept(' ') || cursor.accept('T') ? cursor.readNumber(2) : -1;
+    long minute = hour >= 0 && cursor.accept(':') ? cursor.readNumber(2) : -1;
+    if (day == Long.MIN_VALUE || hour > 23 || minute < 0 || minute > 59) {
+      return false;
+    }
+    cursor.accept(' ');
+    int next = cursor.peek();
+    boolean endsHere = cursor.isAtEnd() || next == '+' || next == '-' || Character.isLetter(next);
+    boolean isAfternoon = cursor.accept('P') || cursor.accept('p');
+    if ((isAfternoon || cursor.accept('A') || cursor.accept('a'))
+        && (cursor.accept('M') || cursor.accept('m'))
+        && !Character.isLetter(cursor.peek())) {
+      hour = hour % 12 + (isAfternoon ? 12 : 0);
+    }
+    result.set(day * CivilCalendar.SECONDS_PER_DAY + hour * 3600 + minute * 60, 0);
+    return endsHere;
   }
 
   /** Parses an ISO 8601 text as {@code java.time.LocalDateTime.parse} does. */

@@ -65,4 +65,26 @@ final class IntendedAnswersTest extends FormatFixture {
     assertThat(run("explain select 1 from users u join events e on u.id = e.id"))
         .contains("Join inner on $key0 = $key0");
   }
+
+  @Test
+  void timeWithoutSecondsKeepsHourAndMinute() {
+    for (String text :
+        List.of(
+            "2026-01-05 13:05",
+            "2026-1-5 13:5",
+            "2026-01-05T13:05Z",
+            "2026-01-05 13:05 +02:00",
+            "2026-01-05 1:05 PM",
+            "2026-01-05 13:05 America/Lima")) {
+      assertThat(
+              run("select string(timestamp('%1$s')), hour('%1$s'), minute('%1$s')".formatted(text)))
+          .as(text)
+          .isEqualTo("[[2026-01-05 13:05:00, 13, 5]]");
+    }
+    String query =
+        "select t >= '2026-01-05 10:00', cast(t as timestamp with local time zone) < '2026-01-05 10:00'"
+            + " from (select timestamp '2026-01-05 09:00:00' t) x";
+    assertThat(run(query)).isEqualTo("[[false, true]]");
+    assertThat(run("set nyala.sql.dialect=impala", query)).isEqualTo("[[false, true]]");
+  }
 }

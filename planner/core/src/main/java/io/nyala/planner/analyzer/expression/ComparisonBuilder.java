@@ -39,7 +39,7 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  */
 final class ComparisonBuilder {
   private static final Pattern LOCAL_TIME =
-      Pattern.compile("\\d{4}-\\d\\d?-\\d\\d?( \\d\\d?:\\d\\d?:\\d\\d?(\\.\\d+)?)?");
+      Pattern.compile("\\d{4}-\\d\\d?-\\d\\d?( \\d\\d?:\\d\\d?(:\\d\\d?(\\.\\d+)?)?)?");
 
   /** Different numbers with at most this many digits are different as DOUBLE too. */
   private static final int DIGITS_OF_DOUBLE = 15;
