@@ -93,6 +93,12 @@ final class MiscFunctions {
         .overload(BOOLEAN, BIGINT)
         .overload(BOOLEAN, DataType.DOUBLE)
         .kernel(MiscKernels.class, "assertTimeUnit");
+    table
+        .scalar(
+            "assert_single_row",
+            "assert_single_row(count) - true, or an error if a subquery's count of rows is above 1")
+        .overload(BOOLEAN, BIGINT)
+        .kernel(MiscKernels.class, "assertSingleRow");
   }
 
   private static void addConversionFunctions(FunctionTable table) {

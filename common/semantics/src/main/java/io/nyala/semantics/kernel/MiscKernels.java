@@ -37,6 +37,17 @@ public final class MiscKernels {
     return true;
   }
 
+  /** Returns true, or throws if a correlated scalar subquery has found several rows. */
+  public static boolean assertSingleRow(long count) {
+    if (count > 1) {
+      throw new NyalaException(
+          ErrorCode.SCALAR_SUBQUERY_ROWS,
+          "A scalar subquery returned more than one row for a row of the outer query. Remove the"
+              + " duplicates of its key, or choose one with an aggregate such as max");
+    }
+    return true;
+  }
+
   private static NyalaException timeUnitError(String reading) {
     return new NyalaException(
         ErrorCode.SEMANTIC_ERROR,

@@ -87,4 +87,45 @@ final class IntendedAnswersTest extends FormatFixture {
     assertThat(run(query)).isEqualTo("[[false, true]]");
     assertThat(run("set nyala.sql.dialect=impala", query)).isEqualTo("[[false, true]]");
   }
+
+  @Test
+  void lookUpFailsOnlyForRowWithTwoMatches() {
+    run(
+        "create table orders as select stack(3, 1, 10, 2, 20, 3, 30) as (id, store)",
+        "create table stores as select stack(4, 10, 'north', 20, 'south', 9, 'old', 9, null) as (id, name)");
+    String lookUp = "(select %s from stores s where s.id = o.store)";
+    String name = lookUp.formatted("name");
+    for (String phases : List.of("none", "subquery-to-join", "all")) {
+      run("set nyala.optimizer.disabled.phases=" + phases);
+      for (String value :
+          List.of(
+              name,
+              lookUp.formatted("map(1, name)") + "[1]",
+              lookUp.formatted("array(name)") + "[0]",
+              lookUp.formatted("substr(name, o.id - o.id)"),
+              "nvl(%s, %s)".formatted(lookUp.formatted("null"), name),
+              "(select name from stores s where s.id between o.store and o.store + 5)")) {
+        assertThat(run("select " + value + " from orders o order by id"))
+            .as("%s without %s", value, phases)
+            .isEqualTo("[[north], [south], [null]]");
+      }
+      assertThat(run("select id from orders o where " + name + " = 'south'")).isEqualTo("[[2]]");
+      assertThat(admin.ask("select " + name + " from (select 9 store) o").error())
+          .contains("more than one row");
+    }
+  }
+
+  @Test
+  void equalRandomSubqueriesAreIndependent() {
+    run("create table t stored as orc as select posexplode(split(space(999), ' ')) as (id, blank)");
+    for (String subquery :
+        List.of(
+            "(select uuid() from t order by rand() limit 1)",
+            "(select max(uuid()) from t)",
+            "(select uuid() from t where t.id = o.id)")) {
+      assertThat(run("select %1$s = %1$s from t o where id = 1".formatted(subquery)))
+          .as(subquery)
+          .isEqualTo("[[false]]");
+    }
+  }
 }

@@ -5,31 +5,39 @@ import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.logical.AggregateBuilder;
+import io.nyala.planner.logical.NyalaAggregate;
+import io.nyala.planner.logical.Projection;
+import io.nyala.planner.logical.RexWalk;
 import io.nyala.planner.logical.SingleValueAggregate;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.Query;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.semantics.cast.NumberKey;
+import io.nyala.semantics.function.ResolvedFunction;
 import io.nyala.semantics.type.TypeCoercion;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Aggregate;
 import org.apache.calcite.rel.core.Filter;
 import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rel.core.Sort;
+import org.apache.calcite.rel.hint.RelHint;
 import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rel.logical.LogicalProject;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexSubQuery;
+import org.apache.calcite.sql.SqlAggFunction;
 import org.apache.calcite.sql.fun.SqlQuantifyOperator;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 
@@ -80,11 +88,46 @@ final class SubqueryAnalyzer {
     if (hasAtMostOneRow(rel)) {
       return rel;
     }
+    if (!RelOptUtil.getVariablesUsed(rel).isEmpty()) {
+      return withCountCheck(rel);
+    }
     SingleValueAggregate value = new SingleValueAggregate(analysisContext.origin());
     return AggregateBuilder.of(
         rel,
         0,
         List.of(AggregateBuilder.createCall(rel, 0, value, false, List.of(0), "single_value")));
+  }
+
+  /**
+   * Builds {@code if(assert_single_row(count(*)), min(value), NULL)}. Decorrelation aggregates all
+   * keys of the subquery, but computes this expression above the join with the outer query. A
+   * duplicate key thus fails only if an outer row has it.
+   */
+  private RelNode withCountCheck(RelNode rel) {
+    RexNode column = RexInputRef.of(0, rel.getRowType());
+    DataType type = CallBuilder.typeOf(column);
+    boolean hasOrder = !type.contains(TypeKind.MAP);
+    ResolvedFunction function =
+        analysisContext.functions().resolve(hasOrder ? "min" : "collect_list", List.of(type));
+    SqlAggFunction operator = NyalaAggregate.operatorFor(function, analysisContext.origin());
+    RelNode counted =
+        AggregateBuilder.of(
+            rel,
+            0,
+            List.of(
+                AggregateBuilder.createCall(rel, 0, operator, false, List.of(0), "value"),
+                AggregateBuilder.createCall(
+                    rel, 0, SqlStdOperatorTable.COUNT, false, List.of(), "matches")));
+    RexNode value = RexInputRef.of(0, counted.getRowType());
+    if (!hasOrder) {
+      RexNode first = callBuilder.literal(0L, DataType.INT);
+      value = callBuilder.call("index", List.of(value, first), Location.NONE);
+    }
+    RexNode count = RexInputRef.of(1, counted.getRowType());
+    RexNode check = callBuilder.call("assert_single_row", List.of(count), Location.NONE);
+    List<RexNode> results = List.of(value, callBuilder.literal(null, type));
+    return Projection.of(
+        counted, List.of(callBuilder.buildCase(List.of(check), results, Location.NONE)));
   }
 
   private static boolean hasAtMostOneRow(RelNode rel) {
@@ -106,7 +149,31 @@ final class SubqueryAnalyzer {
     subquery
         .fields()
         .forEach(field -> expressionAnalyzer.readTableColumns().addAll(field.sourceTableColumns()));
-    return subquery;
+    return isDeterministic(subquery.rel())
+        ? subquery
+        : new AnalyzedQuery(withIdentity(subquery.rel(), query.location()), subquery.fields());
+  }
+
+  private static boolean isDeterministic(RelNode rel) {
+    return RexWalk.callsOf(rel).stream()
+            .allMatch(call ->
+                call instanceof RexSubQuery subquery
+                    ? isDeterministic(subquery.rel)
+                    : call.getOperator().isDeterministic())
+        && rel.getInputs().stream().allMatch(SubqueryAnalyzer::isDeterministic);
+  }
+
+  /**
+   * Makes a plan differ from the plans of equal subqueries at other places of the text, because
+   * equal subqueries are computed once.
+   */
+  private static RelNode withIdentity(RelNode rel, Location location) {
+    return LogicalProject.create(
+        rel,
+        List.of(RelHint.builder("subquery at " + location).build()),
+        Projection.firstFields(rel, rel.getRowType().getFieldCount()),
+        rel.getRowType(),
+        Set.of());
   }
 
   /**
