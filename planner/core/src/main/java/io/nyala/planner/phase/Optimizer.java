@@ -17,6 +17,7 @@ import io.nyala.planner.rule.ViewBarriers;
 import io.nyala.planner.rule.aggregate.AggregatePushDown;
 import io.nyala.planner.rule.aggregate.AggregateRewrite;
 import io.nyala.planner.rule.aggregate.AggregateSimplification;
+import io.nyala.planner.rule.aggregate.CollectedOrder;
 import io.nyala.planner.rule.aggregate.DistinctSplit;
 import io.nyala.planner.rule.aggregate.GrandTotals;
 import io.nyala.planner.rule.aggregate.GroupReduction;
@@ -87,6 +88,7 @@ public final class Optimizer {
             new Phase(
                 "nondeterministic-calls-again", false, true, NondeterministicCallExtraction::apply),
             new Phase("protected-scans", false, true, this::optimizeProtectedScans),
+            new Phase("collected-order", false, true, CollectedOrder::apply),
             new Phase("constant-folding", true, true, constantFolding::apply),
             new Phase("aggregate-rewrite", false, true, AggregateRewrite::apply),
             new Phase("predicate-push-down", true, true, SharedRowsFiltering::apply),

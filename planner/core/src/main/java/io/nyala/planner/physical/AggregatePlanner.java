@@ -4,10 +4,12 @@ import io.nyala.planner.fragment.FragmentBuilder;
 import io.nyala.planner.fragment.NodeDetail;
 import io.nyala.planner.fragment.PhysicalRel;
 import io.nyala.planner.fragment.Placement;
+import io.nyala.planner.logical.DistributeAndSort;
 import io.nyala.planner.logical.IndexedList;
 import io.nyala.planner.logical.NyalaAggregate;
 import io.nyala.planner.logical.RelTypes;
 import io.nyala.planner.logical.SecureScan;
+import io.nyala.planner.rule.aggregate.CollectedOrder;
 import io.nyala.planner.stats.ColumnEstimate;
 import io.nyala.planner.stats.RelEstimate;
 import io.nyala.semantics.builtin.BuiltInFunctions;
@@ -64,10 +66,11 @@ final class AggregatePlanner {
   }
 
   PhysicalRel plan(Aggregate aggregate) {
+    boolean needsOrder = CollectedOrder.isNeededBy(aggregate);
     PhysicalRel input =
-        dependsOnRowOrder(aggregate)
+        needsOrder && DistributeAndSort.isRootOf(aggregate.getInput())
             ? planner.planKeepingTaskOrder(aggregate.getInput())
-            : planner.plan(aggregate.getInput(), false);
+            : planner.plan(aggregate.getInput(), needsOrder);
     input = withoutColumnsIfOnlyCounted(aggregate, input);
     RelEstimate estimate = planner.estimate(aggregate);
     List<Integer> keys = aggregate.getGroupSet().toList();
@@ -138,15 +141,6 @@ final class AggregatePlanner {
             : kind == StorageFormat.Kind.ORC || kind == StorageFormat.Kind.PARQUET;
     return table.has(TableCapability.FILE_MANIFESTS)
         || (table.has(TableCapability.HIVE_PARTITIONS) && !table.isPartitioned() && isColumnar);
-  }
-
-  /**
-   * Returns whether the result depends on the order of the rows. This is the case for COLLECT_LIST:
-   * users control the order of the collected values with DISTRIBUTE BY and SORT BY in a subquery.
-   */
-  private static boolean dependsOnRowOrder(Aggregate aggregate) {
-    return aggregate.getAggCallList().stream()
-        .anyMatch(call -> call.getAggregation().getName().equalsIgnoreCase("collect_list"));
   }
 
   private PhysicalRel planSingleStep(
