@@ -2,6 +2,7 @@ package io.nyala.inprocess.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.inprocess.secrecy.StatementOutcome;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -127,5 +128,25 @@ final class IntendedAnswersTest extends FormatFixture {
           .as(subquery)
           .isEqualTo("[[false]]");
     }
+  }
+
+  private void assertWarns(String sql, String rows, String warning) {
+    StatementOutcome outcome = admin.ask(sql);
+    assertThat(outcome.error()).as(sql).isEmpty();
+    assertThat(outcome.text()).as(sql).isEqualTo(rows);
+    assertThat(outcome.log()).as(sql).anyMatch(line -> line.contains(warning));
+  }
+
+  @Test
+  void spellingsOfOtherEnginesKeepHivesMeaningAndWarn() {
+    run("create table t as select 'paid' status");
+    assertWarns("select 1 from t where \"Status\" = 'paid'", "[]", "Write `Status` for the column");
+    assertWarns("select 'O''Neil'", "[[ONeil]]", "write 'O\\'Neil'");
+    assertWarns("select count(*) from t asof left join t u on true", "[[1]]", "QUALIFY");
+    assertWarns(
+        "select date_format('2026-01-05', '%Y-%m-%d')", "[[%2026-%0-%5]]", "write 'yyyy-MM-dd'");
+    assertThat(admin.ask("select \"paid\", 'a' 'b', '' from t `asof` join t u on true").log())
+        .noneMatch(line -> line.matches("(?s).*(is a string|Two quotes|ASOF).*"));
+    assertWarns("insert into t values ('it''s')", "[]", "Two quotes");
   }
 }

@@ -23,7 +23,20 @@ public sealed interface SqlExpression {
   /**
    * A string literal. Quotes are removed, escape sequences replaced, and adjacent literals joined.
    */
-  record StringLiteral(Location location, String value) implements SqlExpression {}
+  record StringLiteral(Location location, String value, Quoting quoting) implements SqlExpression {
+    public StringLiteral(Location location, String value) {
+      this(location, value, Quoting.PLAIN);
+    }
+  }
+
+  /** Tells whether the SQL standard reads a string literal differently than Hive. */
+  enum Quoting {
+    PLAIN,
+    /** The standard reads {@code "a"} as a name. */
+    DOUBLE_QUOTES,
+    /** The standard reads {@code 'a''b'} as one string with a quote, and Hive as two strings. */
+    DOUBLED_QUOTE
+  }
 
   /**
    * A number without a sign, as written and with its type suffix: {@code 1}, {@code 1L}, {@code

@@ -85,7 +85,7 @@ final class DialectCalls {
   /** Returns empty if the call is an ordinary call of the registry's entry with its name. */
   Optional<RexNode> scalar(SqlExpression.Call call, List<RexNode> arguments) {
     if (call.name().equals("sleep")) {
-      warn("sleep has no effect: it returns at once");
+      analysisContext.warn("sleep has no effect: it returns at once");
     }
     Invocation invocation =
         new Invocation(
@@ -164,7 +164,7 @@ final class DialectCalls {
       List<DialectDifferences.Difference> differences = DialectDifferences.find(call);
       differences.stream()
           .filter(difference -> warnsOfAll || difference.meaning() == null)
-          .forEach(difference -> warn(difference.warning(call.name())));
+          .forEach(difference -> analysisContext.warn(difference.warning(call.name())));
       Optional<RexNode> inImpala =
           isImpala ? DialectDifferences.apply(differences, call) : Optional.empty();
       if (inImpala.isPresent()) {
@@ -174,13 +174,6 @@ final class DialectCalls {
     return InstantArithmetic.build(call)
         .or(() -> AddedCalls.build(call))
         .or(() -> TimesAsNumbers.build(call));
-  }
-
-  /** Warns only about the statement's own text, as the user may not see a view's or a policy's. */
-  private void warn(String warning) {
-    if (analysisContext.authorizationMode() == AuthorizationMode.USER) {
-      analysisContext.accessTracker().callNotes().warnings().add(warning);
-    }
   }
 
   /**

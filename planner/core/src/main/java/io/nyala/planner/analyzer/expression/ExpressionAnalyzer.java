@@ -269,6 +269,7 @@ public final class ExpressionAnalyzer {
       return rexBuilder.literal(literal.value(), DataType.BOOLEAN);
     }
     if (expression instanceof SqlExpression.StringLiteral literal) {
+      ForeignSpellings.checkString(analysisContext, literal, scope);
       return rexBuilder.literal(literal.value(), DataType.STRING);
     }
     if (expression instanceof SqlExpression.NumberLiteral literal) {
@@ -474,13 +475,12 @@ public final class ExpressionAnalyzer {
   private Optional<RexNode> analyzeSpecialCall(SqlExpression.Call call) {
     if (call.name().equals("-") && call.arguments().size() == 1) {
       return analyzeSignedNumber(call, dialectCalls.isImpala())
-          .or(
-              () -> {
-                List<RexNode> operand = analyze(call.arguments());
-                return dialectCalls
-                    .scalar(call, operand)
-                    .or(() -> Optional.of(callBuilder.call("negative", operand, call.location())));
-              });
+          .or(() -> {
+            List<RexNode> operand = analyze(call.arguments());
+            return dialectCalls
+                .scalar(call, operand)
+                .or(() -> Optional.of(callBuilder.call("negative", operand, call.location())));
+          });
     }
     if (call.name().equals("+") && call.arguments().size() == 1) {
       return Optional.of(callBuilder.call("positive", analyze(call.arguments()), call.location()));
@@ -542,6 +542,7 @@ public final class ExpressionAnalyzer {
     if (!call.arguments().isEmpty() && AddedCalls.needsImpalaLiterals(call.name())) {
       arguments.set(0, analyzeSignedNumber(call.arguments().get(0), true).orElse(arguments.get(0)));
     }
+    ForeignSpellings.checkDatePattern(analysisContext, call);
     StrictMode.checkComparison(analysisContext, call.name(), arguments);
     Optional<RexNode> inDialect = dialectCalls.scalar(call, arguments);
     if (inDialect.isPresent()) {

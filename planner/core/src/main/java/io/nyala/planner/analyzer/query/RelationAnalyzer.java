@@ -2,6 +2,7 @@ package io.nyala.planner.analyzer.query;
 
 import io.nyala.planner.analyzer.expression.CallBuilder;
 import io.nyala.planner.analyzer.expression.ExpressionAnalyzer;
+import io.nyala.planner.analyzer.expression.ForeignSpellings;
 import io.nyala.planner.analyzer.expression.NullPartitionConditions;
 import io.nyala.planner.analyzer.expression.TableFunctionAnalyzer;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
@@ -161,6 +162,7 @@ public final class RelationAnalyzer {
     AnalyzedQuery left = analyze(join.left(), hints);
     AnalyzedQuery right = analyze(join.right(), hints);
     requireDistinctAliases(left, right, join);
+    ForeignSpellings.checkJoin(analysisContext, join);
     // A right semi or anti join is the left one with the sides exchanged.
     return join.type() == JoinType.RIGHT_SEMI || join.type() == JoinType.RIGHT_ANTI
         ? buildJoin(join, right, left)
@@ -213,10 +215,9 @@ public final class RelationAnalyzer {
 
   private static boolean hasFieldWithSameAliasAndDatabase(AnalyzedQuery left, Field right) {
     return left.fields().stream()
-        .anyMatch(
-            field ->
-                field.qualifier().equals(right.qualifier())
-                    && field.database().equals(right.database()));
+        .anyMatch(field ->
+            field.qualifier().equals(right.qualifier())
+                && field.database().equals(right.database()));
   }
 
   private RexNode trueCondition() {

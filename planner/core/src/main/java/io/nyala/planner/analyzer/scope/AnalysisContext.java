@@ -505,4 +505,11 @@ public final class AnalysisContext {
               + " used many times, store its result in a table");
     }
   }
+
+  /** Warns only about the statement's own text, as the user may not see a view's or a policy's. */
+  public void warn(String warning) {
+    if (authorizationMode == AuthorizationMode.USER) {
+      accessTracker().callNotes().warnings().add(warning);
+    }
+  }
 }

@@ -223,4 +223,14 @@ public final class NameResolver {
     }
     return names;
   }
+
+  /** Returns whether a query block or an enclosing one has a column whose name the user may see. */
+  public boolean isVisibleColumn(String name, Scope scope) {
+    for (Scope current = scope; current != null; current = current.outerScope()) {
+      if (!columnNamesVisibleToUser(current.fields(name)).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

@@ -11,6 +11,7 @@ import io.nyala.planner.parser.Query;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.planner.parser.SqlExpression.Branch;
 import io.nyala.planner.parser.SqlExpression.IntervalUnit;
+import io.nyala.planner.parser.SqlExpression.Quoting;
 import io.nyala.spi.type.DataType;
 import java.nio.charset.Charset;
 import java.util.ArrayDeque;
@@ -57,7 +58,10 @@ final class ExpressionReader {
       case HiveParser.KW_TRUE -> new SqlExpression.BooleanLiteral(location, true);
       case HiveParser.KW_FALSE -> new SqlExpression.BooleanLiteral(location, false);
       case HiveParser.StringLiteral ->
-          new SqlExpression.StringLiteral(location, treeReader.stringValue(node));
+          new SqlExpression.StringLiteral(
+              location,
+              treeReader.stringValue(node),
+              node.getText().startsWith("\"") ? Quoting.DOUBLE_QUOTES : Quoting.PLAIN);
       case HiveParser.TOK_CHARSETLITERAL -> readCharsetLiteral(node, location);
       case HiveParser.TOK_STRINGLITERALSEQUENCE -> joinStringLiterals(node, location);
       case HiveParser.Number, HiveParser.IntegralLiteral, HiveParser.NumberLiteral ->
@@ -99,10 +103,18 @@ final class ExpressionReader {
 
   private SqlExpression joinStringLiterals(ASTNode node, Location location) {
     StringBuilder value = new StringBuilder();
+    Quoting quoting = Quoting.PLAIN;
+    ASTNode previous = null;
     for (ASTNode child : children(node)) {
       value.append(treeReader.stringValue(child));
+      if (previous != null
+          && treeReader.location(previous).end() == treeReader.location(child).start()
+          && previous.getText().charAt(0) == child.getText().charAt(0)) {
+        quoting = Quoting.DOUBLED_QUOTE;
+      }
+      previous = child;
     }
-    return new SqlExpression.StringLiteral(location, value.toString());
+    return new SqlExpression.StringLiteral(location, value.toString(), quoting);
   }
 
   /**

@@ -1,0 +1,95 @@
+package io.nyala.planner.analyzer.expression;
+
+import static java.util.Map.entry;
+
+import io.nyala.planner.analyzer.scope.AnalysisContext;
+import io.nyala.planner.analyzer.scope.NameResolver;
+import io.nyala.planner.analyzer.scope.Scope;
+import io.nyala.planner.parser.Identifier;
+import io.nyala.planner.parser.Query.Relation;
+import io.nyala.planner.parser.SqlExpression;
+import io.nyala.planner.parser.SqlExpression.Quoting;
+import io.nyala.planner.parser.SqlExpression.StringLiteral;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Warns about texts that are valid in Hive, but mean something else in the SQL standard or in other
+ * engines. The texts keep Hive's meaning.
+ */
+public final class ForeignSpellings {
+  /** The fields of MySQL's and Trino's date patterns, with Hive's letters. */
+  private static final Map<String, String> DATE_FIELDS =
+      Map.ofEntries(
+          entry("%Y", "yyyy"),
+          entry("%y", "yy"),
+          entry("%m", "MM"),
+          entry("%c", "M"),
+          entry("%b", "MMM"),
+          entry("%M", "MMMM"),
+          entry("%d", "dd"),
+          entry("%e", "d"),
+          entry("%j", "DDD"),
+          entry("%a", "EEE"),
+          entry("%W", "EEEE"),
+          entry("%H", "HH"),
+          entry("%h", "hh"),
+          entry("%i", "mm"),
+          entry("%s", "ss"),
+          entry("%S", "ss"),
+          entry("%f", "SSSSSS"),
+          entry("%p", "a"),
+          entry("%T", "HH:mm:ss"));
+
+  private static final Pattern DATE_FIELD = Pattern.compile("%[a-zA-Z]");
+
+  private ForeignSpellings() {}
+
+  static void checkString(AnalysisContext context, StringLiteral literal, Scope scope) {
+    if (literal.quoting() == Quoting.DOUBLED_QUOTE) {
+      context.warn(
+          "Two quotes in a row join two strings, so 'O''Neil' is ONeil. For a quote inside a string, write 'O\\'Neil'");
+    } else if (literal.quoting() == Quoting.DOUBLE_QUOTES
+        && new NameResolver(context.accessTracker())
+            .isVisibleColumn(literal.value().toLowerCase(Locale.ROOT), scope)) {
+      context.warn(
+          "\"%1$s\" is a string, although a column has that name. Write `%1$s` for the column, or '%1$s' for the string"
+              .formatted(literal.value()));
+    }
+  }
+
+  static void checkDatePattern(AnalysisContext context, SqlExpression.Call call) {
+    if (DateFormatterArgument.DATE_PATTERN_FUNCTIONS.contains(call.name())
+        && call.arguments().size() == 2
+        && call.arguments().get(1) instanceof StringLiteral pattern
+        && DATE_FIELD.matcher(pattern.value()).find()) {
+      context.warn(
+          "In the pattern of %s, %% is an ordinary character. For the meaning that '%s' has in MySQL and Trino, write '%s'"
+              .formatted(
+                  call.name(),
+                  pattern.value(),
+                  DATE_FIELD
+                      .matcher(pattern.value())
+                      .replaceAll(field -> DATE_FIELDS.getOrDefault(field.group(), "…"))));
+    }
+  }
+
+  /** Warns if the word before a JOIN is the alias {@code asof} without backticks. */
+  public static void checkJoin(AnalysisContext context, Relation.Join join) {
+    Optional<Identifier> alias =
+        switch (join.left() instanceof Relation.Join earlier ? earlier.right() : join.left()) {
+          case Relation.TableReference table -> table.alias();
+          case Relation.DerivedTable derived -> Optional.of(derived.alias());
+          default -> Optional.empty();
+        };
+    if (alias.isPresent()
+        && alias.get().name().equals("asof")
+        && alias.get().location().end() - alias.get().location().start() == "asof".length()) {
+      context.warn(
+          "ASOF before JOIN is a table alias, so the join returns all matches. For the nearest match,"
+              + " add QUALIFY row_number() OVER (PARTITION BY … ORDER BY …) = 1. For the alias, write `asof`");
+    }
+  }
+}
