@@ -59,9 +59,7 @@ final class ExpressionReader {
       case HiveParser.KW_FALSE -> new SqlExpression.BooleanLiteral(location, false);
       case HiveParser.StringLiteral ->
           new SqlExpression.StringLiteral(
-              location,
-              treeReader.stringValue(node),
-              node.getText().startsWith("\"") ? Quoting.DOUBLE_QUOTES : Quoting.PLAIN);
+              location, treeReader.stringValue(node), quotingOf(node.getText()));
       case HiveParser.TOK_CHARSETLITERAL -> readCharsetLiteral(node, location);
       case HiveParser.TOK_STRINGLITERALSEQUENCE -> joinStringLiterals(node, location);
       case HiveParser.Number, HiveParser.IntegralLiteral, HiveParser.NumberLiteral ->
@@ -101,18 +99,27 @@ final class ExpressionReader {
     }
   }
 
+  /** Hive's lexer makes one token of strings that follow each other without a space. */
+  private static Quoting quotingOf(String token) {
+    char quote = token.charAt(0);
+    int end = 1;
+    while (end < token.length() && token.charAt(end) != quote) {
+      end += token.charAt(end) == '\\' ? 2 : 1;
+    }
+    if (end + 1 < token.length() && token.charAt(end + 1) == quote) {
+      return Quoting.DOUBLED_QUOTE;
+    }
+    return quote == '"' ? Quoting.DOUBLE_QUOTES : Quoting.PLAIN;
+  }
+
   private SqlExpression joinStringLiterals(ASTNode node, Location location) {
     StringBuilder value = new StringBuilder();
     Quoting quoting = Quoting.PLAIN;
-    ASTNode previous = null;
     for (ASTNode child : children(node)) {
       value.append(treeReader.stringValue(child));
-      if (previous != null
-          && treeReader.location(previous).end() == treeReader.location(child).start()
-          && previous.getText().charAt(0) == child.getText().charAt(0)) {
+      if (quotingOf(child.getText()) == Quoting.DOUBLED_QUOTE) {
         quoting = Quoting.DOUBLED_QUOTE;
       }
-      previous = child;
     }
     return new SqlExpression.StringLiteral(location, value.toString(), quoting);
   }
