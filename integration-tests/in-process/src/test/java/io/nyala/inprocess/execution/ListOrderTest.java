@@ -62,7 +62,9 @@ class ListOrderTest {
                   "(select *, rank() over (partition by g order by id) r from "
                       + ordered
                       + ") a where r > 1"),
-              "select (select collect_list(id) from (select id from t where t.id % 3 = o.id order by id desc) a)"
+              "select (select collect_list(id) from "
+                  + ordered
+                  + " where a.id % 3 = o.id)"
                   + " from t o where id in (1, 2)")) {
         assertThat(DuckDbTables.rows(lab.run(query)))
             .as(query)
@@ -79,6 +81,11 @@ class ListOrderTest {
               lab.run(
                   grouped.formatted("(select * from " + ordered + " union all select * from t) a")))
           .hasMessageContaining("after the union");
+      assertThatThrownBy(() ->
+              lab.run(
+                  "select (select collect_list(id) from (select id from t where t.id % 3 = o.id order by id desc) a)"
+                      + " from t o"))
+          .hasMessageContaining("outer query");
     }
   }
 

@@ -84,7 +84,11 @@ public final class Optimizer {
             new Phase(
                 "nondeterministic-calls", false, false, NondeterministicCallExtraction::apply),
             new Phase("subquery-to-join", true, false, SubqueryToJoin::apply),
-            new Phase("subquery-removal", false, true, SubqueryRemoval::apply),
+            new Phase(
+                "subquery-removal",
+                false,
+                true,
+                rel -> SubqueryRemoval.apply(CollectedOrder.requireUncorrelated(rel))),
             new Phase(
                 "nondeterministic-calls-again", false, true, NondeterministicCallExtraction::apply),
             new Phase("protected-scans", false, true, this::optimizeProtectedScans),

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelCollations;
 import org.apache.calcite.rel.RelFieldCollation;
 import org.apache.calcite.rel.RelNode;
@@ -69,15 +70,36 @@ public final class CollectedOrder {
         });
   }
 
+  /**
+   * Returns a tree with subqueries unchanged.
+   *
+   * @throws NyalaException NOT_SUPPORTED if decorrelation would drop an order below an aggregate
+   */
+  public static RelNode requireUncorrelated(RelNode root) {
+    return BottomUpRewriter.rewrite(
+        root,
+        rel -> {
+          if (rel instanceof Aggregate aggregate && collects(aggregate)) {
+            RelNode source = orderSource(aggregate.getInput());
+            if (!sortKeys(source).isEmpty() && !RelOptUtil.getVariablesUsed(source).isEmpty()) {
+              refuseOrder(source, "a reference to an outer query. Use sort_array or a join");
+            }
+          }
+          return rel;
+        });
+  }
+
+  /** Returns the first node at or below a node that does not pass on the order of its input. */
+  private static RelNode orderSource(RelNode rel) {
+    return keepsOrder(rel) ? orderSource(rel.getInput(0)) : rel;
+  }
+
   /** Returns whether an aggregate collects values that its input has sorted. */
   public static boolean isNeededBy(Aggregate aggregate) {
     if (!collects(aggregate)) {
       return false;
     }
-    RelNode rel = aggregate.getInput();
-    while (keepsOrder(rel)) {
-      rel = rel.getInput(0);
-    }
+    RelNode rel = orderSource(aggregate.getInput());
     return rel instanceof DistributeAndSort || !sortKeys(rel).isEmpty();
   }
 
