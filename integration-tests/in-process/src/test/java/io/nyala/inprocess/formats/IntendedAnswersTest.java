@@ -149,4 +149,15 @@ final class IntendedAnswersTest extends FormatFixture {
         .noneMatch(line -> line.matches("(?s).*(is a string|Two quotes|ASOF).*"));
     assertWarns("insert into t values ('it''s')", "[]", "Two quotes");
   }
+
+  @Test
+  void fieldsInAnotherOrderAreNotSwapped() {
+    String swapped = "select array(named_struct('y', 1, 'x', 2))";
+    run(
+        "create table t (a array<struct<x:bigint,y:bigint>>) stored as orc",
+        "insert into t select array(struct(1, 2))");
+    assertThat(admin.ask("insert into t " + swapped).error()).contains("different orders");
+    assertThat(admin.ask("select a from t union all " + swapped).error())
+        .contains("different orders");
+  }
 }

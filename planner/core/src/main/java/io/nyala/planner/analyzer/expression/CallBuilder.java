@@ -294,8 +294,10 @@ public final class CallBuilder {
 
   /** Returns the common type of a column of UNION, INTERSECT or EXCEPT. */
   public DataType commonSetOperationType(List<DataType> types, Location location) {
-    return TypeCoercion.setOperationType(types)
-        .orElseThrow(() -> noCommonTypeError(types, location));
+    DataType common =
+        TypeCoercion.setOperationType(types).orElseThrow(() -> noCommonTypeError(types, location));
+    types.forEach(type -> ColumnConversion.requireSameFieldOrder(type, common, location));
+    return common;
   }
 
   private static NyalaException noCommonTypeError(List<DataType> types, Location location) {

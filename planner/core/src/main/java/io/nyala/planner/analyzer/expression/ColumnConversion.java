@@ -2,10 +2,15 @@ package io.nyala.planner.analyzer.expression;
 
 import io.nyala.planner.analyzer.dialect.TimesAsNumbers;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
+import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.parser.Location;
 import io.nyala.semantics.type.TypeCoercion;
+import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.type.DataType;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.calcite.rex.RexNode;
 
 /** Converts the values that INSERT, UPDATE and MERGE write to the types of their columns. */
@@ -24,10 +29,37 @@ public final class ColumnConversion {
    */
   public Optional<RexNode> convert(RexNode value, DataType type, Location location) {
     if (TypeCoercion.isConvertibleOnInsert(CallBuilder.typeOf(value), type)) {
+      requireSameFieldOrder(CallBuilder.typeOf(value), type, location);
       return Optional.of(calls.convert(value, type));
     }
     return Boolean.parseBoolean(analysisContext.sqlSemanticsSetting(TimesAsNumbers.STRICT, "true"))
         ? Optional.empty()
         : new DialectCalls(analysisContext, calls).cast(value, type, location);
+  }
+
+  /** Structs are converted by position, which would swap the values of fields in another order. */
+  static void requireSameFieldOrder(DataType from, DataType to, Location location) {
+    if (from instanceof DataType.StructType source && to instanceof DataType.StructType target) {
+      List<String> sourceNames = fieldNames(source);
+      List<String> targetNames = fieldNames(target);
+      if (!sourceNames.equals(targetNames)
+          && Set.copyOf(sourceNames).equals(Set.copyOf(targetNames))) {
+        throw SemanticErrors.at(
+            ErrorCode.ARGUMENT_TYPE,
+            location,
+            "The fields of "
+                + from.hiveName()
+                + " and "
+                + to.hiveName()
+                + " have different orders. List them in the same order, for example with named_struct");
+      }
+    }
+    for (int i = 0; i < Math.min(from.children().size(), to.children().size()); i++) {
+      requireSameFieldOrder(from.children().get(i), to.children().get(i), location);
+    }
+  }
+
+  private static List<String> fieldNames(DataType.StructType struct) {
+    return struct.fields().stream().map(field -> field.name().toLowerCase(Locale.ROOT)).toList();
   }
 }
