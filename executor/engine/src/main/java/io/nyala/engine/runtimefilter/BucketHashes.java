@@ -8,7 +8,7 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.Arrays;
-import java.util.BitSet;
+import java.util.function.IntPredicate;
 
 /**
  * The hashes of a join's build-side keys, computed with Hive's hash function for bucketed tables.
@@ -71,11 +71,9 @@ final class BucketHashes {
    * Returns the buckets to which at least one of the keys hashes, in a table with {@code count}
    * buckets.
    */
-  BitSet matchingBuckets(int count) {
-    BitSet buckets = new BitSet(count);
-    for (int hash : hashes) {
-      buckets.set((hash & Integer.MAX_VALUE) % count);
-    }
-    return buckets;
+  IntPredicate matchingBuckets(int count) {
+    int[] buckets = Arrays.stream(hashes).map(hash -> (hash & Integer.MAX_VALUE) % count).toArray();
+    Arrays.sort(buckets);
+    return bucket -> Arrays.binarySearch(buckets, bucket) >= 0;
   }
 }

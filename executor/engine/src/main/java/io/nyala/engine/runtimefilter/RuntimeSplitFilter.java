@@ -5,11 +5,11 @@ import io.nyala.semantics.vector.Literals;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.source.Split;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,8 +154,8 @@ public final class RuntimeSplitFilter {
       } else if (target instanceof BucketTarget bucket) {
         BucketHashes hashes = filter.bucketHashes();
         if (hashes != null) {
-          BitSet buckets = hashes.matchingBuckets(bucket.bucketCount());
-          found.add(split -> split.bucket().isEmpty() || buckets.get(split.bucket().getAsInt()));
+          IntPredicate buckets = hashes.matchingBuckets(bucket.bucketCount());
+          found.add(split -> split.bucket().isEmpty() || buckets.test(split.bucket().getAsInt()));
         }
       }
     }

@@ -95,6 +95,12 @@ public record QuerySchedule(
      */
     private static final long MIN_STEALABLE_BYTES = 1 << 20;
 
+    /**
+     * Buckets are assigned to executors in at most this many groups, because a table can declare a
+     * billion buckets. A bucket's group is its number modulo the number of groups.
+     */
+    private static final int MAX_BUCKET_GROUPS = 4096;
+
     private final DistributedPlan plan;
     private final Map<Integer, List<Split>> splits;
     private final List<ExecutorNode> executors;
@@ -111,7 +117,13 @@ public record QuerySchedule(
      * Maps a fragment id to the executor index of each bucket. Contains only the fragments that
      * process bucketed tables one bucket at a time.
      */
-    private final Map<Integer, int[]> bucketExecutorsByFragment = new HashMap<>();
+    private final Map<Integer, BucketExecutors> bucketExecutorsByFragment = new HashMap<>();
+
+    /**
+     * @param bucketCount the greatest common divisor of the bucket counts of a fragment's scans
+     * @param executorByGroup the executor index of each group of buckets
+     */
+    private record BucketExecutors(int bucketCount, List<Integer> executorByGroup) {}
 
     /** Maps a fragment id to the executor index of each of the fragment's tasks. */
     private final Map<Integer, List<Integer>> executorsByFragment = new HashMap<>();
@@ -150,13 +162,11 @@ public record QuerySchedule(
           markIfNarrow(fragment, executorIndexesOf(fragment.id()).size(), executors.size());
         }
         findExchangeSources(fragment.root())
-            .forEach(
-                source ->
-                    source
-                        .sourceFragmentIds()
-                        .forEach(
-                            producerFragment ->
-                                registerConsumer(producerFragment, fragment.id(), consumers)));
+            .forEach(source ->
+                source
+                    .sourceFragmentIds()
+                    .forEach(producerFragment ->
+                        registerConsumer(producerFragment, fragment.id(), consumers)));
       }
       List<ScheduledTask> tasks = new ArrayList<>();
       for (PlanFragment fragment : plan.fragments()) {
@@ -165,7 +175,7 @@ public record QuerySchedule(
         boolean isShared = fragment.outputRouting().kind() == OutputRouting.Kind.SHARED;
         tasks.addAll(
             createTasks(
-                fragment,
+                consumer == null ? fragment : withBucketCountOfConsumer(fragment, consumer),
                 isShared ? fragment.outputRouting().bucketOrReaderCount() : partitions,
                 consumer == null ? List.of() : consumerTaskByBucket(fragment, consumer)));
       }
@@ -226,10 +236,9 @@ public record QuerySchedule(
       int producers = executorIndexesOf(producerFragment).size();
       boolean isShared =
           plan.fragments().stream()
-              .anyMatch(
-                  fragment ->
-                      fragment.id() == producerFragment
-                          && fragment.outputRouting().kind() == OutputRouting.Kind.SHARED);
+              .anyMatch(fragment ->
+                  fragment.id() == producerFragment
+                      && fragment.outputRouting().kind() == OutputRouting.Kind.SHARED);
       boolean isValid =
           isShared
               ? producers <= executorIndexesOf(consumer).size()
@@ -286,11 +295,8 @@ public record QuerySchedule(
       Set<Integer> producers = new HashSet<>();
       if (!findNodes(fragment.root(), PlanNode.TableWrite.class).isEmpty()) {
         findExchangeSources(fragment.root())
-            .forEach(
-                source ->
-                    source
-                        .sourceFragmentIds()
-                        .forEach(id -> producers.addAll(executorIndexesOf(id))));
+            .forEach(source ->
+                source.sourceFragmentIds().forEach(id -> producers.addAll(executorIndexesOf(id))));
       }
       boolean isScaledWrite =
           fragment.root() instanceof PlanNode.TableWrite write
@@ -340,23 +346,27 @@ public record QuerySchedule(
         count = greatestCommonDivisor(count, scan.scanSpec().buckets().orElseThrow().count());
       }
       List<List<Split>> splitsByBucket = new ArrayList<>();
-      for (int i = 0; i < count; i++) {
+      int groupCount = Math.min(count, MAX_BUCKET_GROUPS);
+      for (int i = 0; i < groupCount; i++) {
         splitsByBucket.add(new ArrayList<>());
       }
       for (TableScan scan : scans) {
         for (Split split : splits.getOrDefault(scan.id(), List.of())) {
-          splitsByBucket.get(commonBucketNumber(scan, split, count)).add(split);
+          splitsByBucket.get(commonBucketNumber(scan, split, count) % groupCount).add(split);
         }
       }
       int[] executorByBucket = assigner.assignBuckets(splitsByBucket);
-      bucketExecutorsByFragment.put(fragment.id(), executorByBucket);
+      bucketExecutorsByFragment.put(
+          fragment.id(),
+          new BucketExecutors(count, Arrays.stream(executorByBucket).boxed().toList()));
       for (TableScan scan : scans) {
         List<Split> scanSplits = splits.getOrDefault(scan.id(), List.of());
         Map<Integer, AssignedSplits> byExecutor = new HashMap<>();
         for (int position = 0; position < scanSplits.size(); position++) {
           byExecutor
               .computeIfAbsent(
-                  executorByBucket[commonBucketNumber(scan, scanSplits.get(position), count)],
+                  executorByBucket[
+                      commonBucketNumber(scan, scanSplits.get(position), count) % groupCount],
                   executor -> new AssignedSplits(scanSplits, executors.get(executor)))
               .addPosition(position);
         }
@@ -372,14 +382,13 @@ public record QuerySchedule(
     private static int commonBucketNumber(TableScan scan, Split split, int count) {
       return split
               .bucket()
-              .orElseThrow(
-                  () ->
-                      new NyalaException(
-                          ErrorCode.STALE_SNAPSHOT,
-                          "The files of table "
-                              + scan.table()
-                              + " have changed since the query was planned: a file name has no"
-                              + " bucket number. Run the query again"))
+              .orElseThrow(() ->
+                  new NyalaException(
+                      ErrorCode.STALE_SNAPSHOT,
+                      "The files of table "
+                          + scan.table()
+                          + " have changed since the query was planned: a file name has no"
+                          + " bucket number. Run the query again"))
           % count;
     }
 
@@ -387,23 +396,41 @@ public record QuerySchedule(
       return b == 0 ? a : greatestCommonDivisor(b, a % b);
     }
 
+    private boolean sendsToBucketScans(PlanFragment fragment, int consumer) {
+      return bucketExecutorsByFragment.containsKey(consumer)
+          && fragment.outputRouting().kind() == OutputRouting.Kind.BUCKET;
+    }
+
     /**
-     * Returns, for each bucket of the fragment's output, the index of the consuming task. The list
-     * is filled only if the output is partitioned by bucket and the consuming fragment processes
-     * bucketed tables one bucket at a time. Otherwise the list is empty.
+     * Makes a fragment number its buckets as the scans of its consumer do. The consumer's bucket
+     * count divides that of the fragment.
+     */
+    private PlanFragment withBucketCountOfConsumer(PlanFragment fragment, int consumer) {
+      if (!sendsToBucketScans(fragment, consumer)) {
+        return fragment;
+      }
+      OutputRouting routing = fragment.outputRouting();
+      return fragment.withOutputRouting(
+          new OutputRouting(
+              routing.kind(),
+              routing.columns(),
+              routing.types(),
+              bucketExecutorsByFragment.get(consumer).bucketCount(),
+              routing.writers(),
+              routing.bucketingVersion()));
+    }
+
+    /**
+     * Returns, for each group of buckets of the fragment's output, the index of the consuming task.
+     * The list is filled only if the output is partitioned by bucket and the consuming fragment
+     * processes bucketed tables one bucket at a time. Otherwise the list is empty.
      */
     private List<Integer> consumerTaskByBucket(PlanFragment fragment, int consumer) {
-      int[] executorByBucket = bucketExecutorsByFragment.get(consumer);
-      if (executorByBucket == null
-          || fragment.outputRouting().kind() != OutputRouting.Kind.BUCKET) {
-        return List.of();
-      }
-      List<Integer> tasks = executorIndexesOf(consumer);
-      List<Integer> consumers = new ArrayList<>();
-      for (int bucket = 0; bucket < fragment.outputRouting().bucketOrReaderCount(); bucket++) {
-        consumers.add(tasks.indexOf(executorByBucket[bucket % executorByBucket.length]));
-      }
-      return consumers;
+      return sendsToBucketScans(fragment, consumer)
+          ? bucketExecutorsByFragment.get(consumer).executorByGroup().stream()
+              .map(executorIndexesOf(consumer)::indexOf)
+              .toList()
+          : List.of();
     }
 
     /** Distributes the splits of a scan over the executors with the given indexes. */
@@ -435,9 +462,8 @@ public record QuerySchedule(
       for (ExchangeSource source : findExchangeSources(fragment.root())) {
         source
             .sourceFragmentIds()
-            .forEach(
-                producerFragment ->
-                    producers.put(producerFragment, taskLocationsOf(producerFragment)));
+            .forEach(producerFragment ->
+                producers.put(producerFragment, taskLocationsOf(producerFragment)));
       }
       List<ScheduledTask> tasks = new ArrayList<>();
       List<Integer> executorIndexes = executorIndexesOf(fragment.id());

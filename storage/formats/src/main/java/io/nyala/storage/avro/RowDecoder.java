@@ -5,6 +5,7 @@ import io.nyala.semantics.value.DecimalDigits;
 import io.nyala.semantics.value.Int128;
 import io.nyala.semantics.value.TimestampHolder;
 import io.nyala.semantics.vector.FlatVectorBuilder;
+import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.type.DataType;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * is out of range for the column's type becomes NULL. Not thread-safe.
  */
 final class RowDecoder implements DatumReader<Object> {
+  private static final int MAX_FIXED_BYTES = 16 << 20;
 
   /**
    * The dummy result of {@link #read}. That method stores the values in the column vectors and
@@ -330,7 +332,7 @@ final class RowDecoder implements DatumReader<Object> {
         storeBinary(avroSchema, copy, type, target, position);
       }
       case FIXED -> {
-        byte[] fixed = new byte[avroSchema.getFixedSize()];
+        byte[] fixed = new byte[fixedSize(avroSchema)];
         in.readFixed(fixed);
         storeBinary(avroSchema, fixed, type, target, position);
       }
@@ -548,5 +550,19 @@ final class RowDecoder implements DatumReader<Object> {
         }
       }
     }
+  }
+
+  /** Returns the declared length of a {@code fixed} type, if a value may be that long. */
+  private static int fixedSize(Schema fixed) {
+    if (fixed.getFixedSize() > MAX_FIXED_BYTES) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "An Avro schema declares a fixed type of "
+              + fixed.getFixedSize()
+              + " bytes; the limit is "
+              + MAX_FIXED_BYTES
+              + ". Use the type bytes instead");
+    }
+    return fixed.getFixedSize();
   }
 }

@@ -201,7 +201,7 @@ public final class OrcAcidEventFiles {
       // chunk.
       long chunk = Math.max(4 << 10, maxBytes / 4 / acidEventSchema.getMaximumId());
       options.bufferSize((int) Math.min(options.getBufferSize(), chunk));
-      options.physicalWriter(new OrcOutput(stream, options, config.hive()));
+      options.physicalWriter(new OrcOutput(stream, OrcBufferSizes.limit(options), config.hive()));
       return OrcFile.createWriter(path, options);
     } catch (IllegalArgumentException e) {
       throw new NyalaException(

@@ -227,7 +227,7 @@ public final class OrcFileWriter implements FileWriter {
             fileSystem.getDefaultReplication(path),
             options.getBlockSize());
     try {
-      options.physicalWriter(new OrcOutput(outputStream, options, hive));
+      options.physicalWriter(new OrcOutput(outputStream, OrcBufferSizes.limit(options), hive));
       return new OrcFileWriter(path, outputStream, options, columnWriters, eventEncoder, hive);
     } catch (IllegalArgumentException e) {
       outputStream.close();

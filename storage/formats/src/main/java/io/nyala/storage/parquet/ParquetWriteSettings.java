@@ -42,6 +42,12 @@ record ParquetWriteSettings(
   private static final String BLOOM_FILTER_DISTINCT_VALUES_PREFIX =
       "parquet.bloom.filter.expected.ndv#";
 
+  /** The library's first buffers of each column grow with the page size. */
+  private static final int MAX_PAGE_BYTES = 64 << 20;
+
+  /** The library allocates the Bloom filters of all columns before it has any rows. */
+  private static final int MAX_BLOOM_FILTER_BYTES_PER_FILE = 32 << 20;
+
   /**
    * Reads the settings.
    *
@@ -60,7 +66,8 @@ record ParquetWriteSettings(
         positiveNumberProperty(properties, PAGE_SIZE_PROPERTY, ParquetProperties.DEFAULT_PAGE_SIZE);
     ParquetProperties.Builder propertiesBuilder =
         ParquetProperties.builder()
-            .withPageSize((int) Math.min(pageBytes, 1 << 30))
+            .withPageSize((int) Math.min(pageBytes, MAX_PAGE_BYTES))
+            .withMaxBloomFilterBytes(maxBloomFilterBytes(write, properties))
             // By default the Parquet library first checks the page size after 100 rows, which makes
             // pages of wide rows too large.
             .withMinRowCountForPageSizeCheck(1)
@@ -86,6 +93,22 @@ record ParquetWriteSettings(
         zstdLevel(properties),
         positiveNumberProperty(properties, ROW_GROUP_SIZE_PROPERTY, defaultRowGroupBytes),
         propertiesBuilder.build());
+  }
+
+  private static int maxBloomFilterBytes(WriteSpec write, Map<String, String> properties) {
+    long filterCount =
+        "true".equalsIgnoreCase(properties.get(BLOOM_FILTER_PROPERTY))
+            ? write.columns().size()
+            : properties.keySet().stream()
+                .filter(key -> key.startsWith("parquet.bloom.filter."))
+                .map(key -> key.substring(key.indexOf('#') + 1))
+                .distinct()
+                .count();
+    return Integer.highestOneBit(
+        Math.clamp(
+            MAX_BLOOM_FILTER_BYTES_PER_FILE / Math.max(1, filterCount),
+            1 << 10,
+            ParquetProperties.DEFAULT_MAX_BLOOM_FILTER_BYTES));
   }
 
   private static int zstdLevel(Map<String, String> properties) {

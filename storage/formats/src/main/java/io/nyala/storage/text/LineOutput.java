@@ -1,6 +1,8 @@
 package io.nyala.storage.text;
 
 import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.storage.format.ByteOutputBuffer;
 import io.nyala.storage.sequence.SequenceOrRcHeader;
@@ -27,6 +29,7 @@ import org.apache.hadoop.fs.Path;
  */
 abstract class LineOutput {
   private static final int BUFFER_BYTES = 64 << 10;
+  private static final int MAX_FILLER_LINES = 100_000;
 
   private final FSDataOutputStream file;
   private final int footerLineCount;
@@ -102,6 +105,21 @@ abstract class LineOutput {
    */
   static LineOutput create(FileSystem fileSystem, WriteSpec write, Path path, String fillerLine)
       throws IOException {
+    int fillerLines =
+        Math.max(
+            TextFiles.headerLineCount(write.tableParameters()),
+            TextFiles.footerLineCount(write.tableParameters()));
+    if (fillerLines > MAX_FILLER_LINES) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "Cannot write to table "
+              + write.table()
+              + ", because each file would need "
+              + fillerLines
+              + " filler lines; the limit is "
+              + MAX_FILLER_LINES
+              + ". Lower skip.header.line.count and skip.footer.line.count");
+    }
     StorageFormat storage = write.storage().withTableParameters(write.tableParameters());
     if (storage.kind() == StorageFormat.Kind.SEQUENCE) {
       SequenceOrRcHeader header = SequenceRecordWriter.createHeader(storage.serdeProperties());

@@ -5,6 +5,7 @@ import io.nyala.spi.source.FileJobScan;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeNameParser;
 import io.nyala.storage.orc.OrcAcidEventFiles;
+import io.nyala.storage.orc.OrcBufferSizes;
 import io.nyala.storage.orc.OrcOutput;
 import io.nyala.storage.orc.OrcReaders;
 import io.nyala.storage.partition.DataFile;
@@ -150,10 +151,11 @@ final class OrcConcatenator implements FileConcatenator {
         properties.containsKey("orc.stripe.size")
             ? options.getStripeSize()
             : context.config().write().orcStripeBytes();
-    return options.stripeSize(
-        Math.min(
-            stripeBytes,
-            Math.min(context.memory().effectiveLimit(), FileJobScan.BYTES_PER_JOB) / 4));
+    return OrcBufferSizes.limit(options)
+        .stripeSize(
+            Math.min(
+                stripeBytes,
+                Math.min(context.memory().effectiveLimit(), FileJobScan.BYTES_PER_JOB) / 4));
   }
 
   private void copyRows(DataFile input, boolean proleptic, Writer writer) throws IOException {

@@ -42,8 +42,8 @@ public final class RowRouter {
    *     router holds rows back in order to send larger batches to each consumer.
    * @param bucketHashEvaluator computes Hive's bucket hash of the routing columns; null unless the
    *     routing kind is BUCKET
-   * @param consumerByBucket the consumer of each bucket; if empty, buckets are assigned to
-   *     consumers round-robin
+   * @param consumerByBucket the consumer of each bucket number modulo the array's length; if empty,
+   *     buckets are assigned to consumers round-robin
    * @param frequentKeySampler detects skewed keys, so that HASH routing can spread their rows over
    *     several tasks; null if all rows of a key must go to one task
    */
@@ -116,7 +116,9 @@ public final class RowRouter {
         for (int i = 0; i < consumersOfRows.length; i++) {
           int bucket = consumersOfRows[i];
           consumersOfRows[i] =
-              consumerByBucket.length == 0 ? bucket % consumers : consumerByBucket[bucket];
+              consumerByBucket.length == 0
+                  ? bucket % consumers
+                  : consumerByBucket[bucket % consumerByBucket.length];
         }
         coalescer.add(batch, PartitionedPositions.of(consumersOfRows, batch.size(), consumers));
       }
