@@ -6,8 +6,10 @@ import io.nyala.spi.expression.Expression.Form;
 import io.nyala.spi.expression.Expression.Special;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 
@@ -29,6 +31,9 @@ final class CommonSubexpressions {
    * one generated method, which must stay small enough for the JIT compiler.
    */
   private static final int MAX_NODES_PER_GROUP = 80;
+
+  /** An expression is compared with only this many of the latest groups of each subexpression. */
+  private static final int MAX_CANDIDATES = 8;
 
   private CommonSubexpressions() {}
 
@@ -97,19 +102,39 @@ final class CommonSubexpressions {
       return List.of(List.of(0));
     }
     List<Group> groups = new ArrayList<>();
+    Map<Expression, List<Group>> groupsBySubexpression = new HashMap<>();
     for (int i = 0; i < expressions.size(); i++) {
       Group single = new Group(i, expressions.get(i));
-      Group matchingGroup = null;
-      for (Group group : groups) {
-        matchingGroup = matchingGroup == null && group.canMergeWith(single) ? group : matchingGroup;
+      Group target = findEarliestMatch(single, groupsBySubexpression);
+      for (Expression subexpression : single.subexpressions) {
+        if (target == single || !target.subexpressions.contains(subexpression)) {
+          groupsBySubexpression.computeIfAbsent(subexpression, _ -> new ArrayList<>()).add(target);
+        }
       }
-      if (matchingGroup == null) {
+      if (target == single) {
         groups.add(single);
       } else {
-        matchingGroup.add(single);
+        target.add(single);
       }
     }
     return groups.stream().map(group -> group.expressionPositions).toList();
+  }
+
+  /** Returns the earliest group that can take {@code single}, or else {@code single} itself. */
+  private static Group findEarliestMatch(
+      Group single, Map<Expression, List<Group>> groupsBySubexpression) {
+    Group match = single;
+    for (Expression subexpression : single.subexpressions) {
+      List<Group> candidates = groupsBySubexpression.getOrDefault(subexpression, List.of());
+      for (int i = Math.max(0, candidates.size() - MAX_CANDIDATES); i < candidates.size(); i++) {
+        Group candidate = candidates.get(i);
+        if (candidate.expressionPositions.getFirst() < match.expressionPositions.getFirst()
+            && candidate.canMergeWith(single)) {
+          match = candidate;
+        }
+      }
+    }
+    return match;
   }
 
   /** A set of expressions that are computed together because they share subexpressions. */

@@ -80,6 +80,17 @@ class CommonSubexpressionsTest {
   }
 
   @Test
+  void distantProjectionsOfAWideListShareTheirWork() {
+    int half = 10_000;
+    List<Expression> projections = new ArrayList<>();
+    for (int i = 0; i < 2 * half; i++) {
+      projections.add(call(i < half ? "+" : "-", call("*", A, number(i % half)), B));
+    }
+    List<List<Integer>> groups = CommonSubexpressions.groupBySharedWork(projections);
+    assertThat(groups).hasSize(half).allMatch(g -> g.equals(List.of(g.get(0), g.get(0) + half)));
+  }
+
+  @Test
   void projectionsShareWhatTheyCompute() {
     Expression sum = call("+", PRODUCT, A);
     assertThat(rows(batch(), List.of(sum, A, PRODUCT, call("+", A, number(5)))))

@@ -13,6 +13,7 @@ import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,7 +124,38 @@ public final class CompiledExpressions implements ProcessorFactory {
       List<Expression> projections,
       QueryConstants constants,
       CancellationToken cancellation) {
-    return compiler.createProcessor(
-        filter, projections, EvaluationContext.of(constants, cancellation));
+    EvaluationContext context = EvaluationContext.of(constants, cancellation);
+    return new LazyProcessor(() -> compiler.createProcessor(filter, projections, context));
+  }
+
+  /**
+   * Prepares the expressions when the first batch arrives, and thus on a worker thread. Operators
+   * are created while a coordinator waits for the answer to a call. If that call took long, the
+   * coordinator would consider the executor lost.
+   */
+  private static final class LazyProcessor implements BatchProcessor {
+    private final Supplier<BatchProcessor> factory;
+    private @Nullable BatchProcessor processor;
+
+    LazyProcessor(Supplier<BatchProcessor> factory) {
+      this.factory = factory;
+    }
+
+    private BatchProcessor processor() {
+      if (processor == null) {
+        processor = factory.get();
+      }
+      return processor;
+    }
+
+    @Override
+    public int filter(VectorBatch batch, int[] selected) {
+      return processor().filter(batch, selected);
+    }
+
+    @Override
+    public VectorBatch project(VectorBatch batch, int[] selected, int count) {
+      return processor().project(batch, selected, count);
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.nyala.engine.operator.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.engine.memory.MemoryPool;
 import io.nyala.engine.operator.Operator;
@@ -57,6 +58,17 @@ class FilterProjectOperatorTest {
           return result;
         },
         RuntimeRowFilter.NONE);
+  }
+
+  /** Operators are created by the threads that serve calls between processes. */
+  @Test
+  void expressionsAreNotReadBeforeTheFirstBatch() {
+    Expression unknown = new Expression.Call("no_such_function", DataType.BIGINT, List.of());
+    FilterProjectProcessor processor =
+        new CompiledExpressions()
+            .createProcessor(null, List.of(unknown), Contexts.CONSTANTS, new CancellationToken());
+    assertThatThrownBy(() -> processor.process(new VectorBatch(1), RuntimeRowFilter.NONE))
+        .hasMessageContaining("no_such_function");
   }
 
   @Test
