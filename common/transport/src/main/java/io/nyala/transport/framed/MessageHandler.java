@@ -54,6 +54,14 @@ public interface MessageHandler {
   }
 
   /**
+   * Returns the reply to any message that exceeds the size limit. The server closes the connection
+   * after the reply, or at once if there is none. Must not block.
+   */
+  default @Nullable ByteBuffer replyToOversizedMessage(int maxMessageBytes) {
+    return null;
+  }
+
+  /**
    * Returns the connection's claimant, which is the resource pool, user and session on whose behalf
    * the connection uses worker threads. The server shares its worker threads fairly among
    * claimants. Must not block.

@@ -28,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -97,6 +98,9 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
    * Whether the client has authenticated, but its connection exceeds the port's connection limit.
    */
   private volatile boolean isOverConnectionLimit;
+
+  /** An encrypted connection cannot go on after a message that was not decrypted. */
+  private volatile boolean hasSkippedMessage;
 
   /**
    * Accounts for the bytes that are buffered for this connection; null until the client has
@@ -230,6 +234,13 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
     try {
       if (frame instanceof SaslFrame.Negotiation negotiation) {
         handleHandshakeFrame(channel, negotiation);
+      } else if (frame instanceof SaslFrame.Oversized) {
+        LOG.info("closing connection {}: a message exceeds the size limit", id);
+        hasSkippedMessage = true;
+        wrapAndSendAnswer(
+            channel,
+            Objects.requireNonNull(session),
+            handler.replyToOversizedMessage(options.maxMessageBytes()));
       } else {
         handleMessage(channel, frame.payload());
       }
@@ -310,11 +321,10 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
         established.protection().saslName());
     channel
         .eventLoop()
-        .execute(
-            () -> {
-              admitUnlessOverConnectionLimit(channel, claimant);
-              sendHandshakeReply(channel, negotiationFrame(SaslFrame.Status.COMPLETE, challenge));
-            });
+        .execute(() -> {
+          admitUnlessOverConnectionLimit(channel, claimant);
+          sendHandshakeReply(channel, negotiationFrame(SaslFrame.Status.COMPLETE, challenge));
+        });
   }
 
   /**
@@ -338,6 +348,9 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
     channel.closeFuture().addListener(done -> place.release());
     bufferedBytesAccount = resources.transferMemory().newTransfer(claimant.user(), channel::close);
     decoder.onAuthenticated(options.maxMessageBytes());
+    if (handler.replyToOversizedMessage(options.maxMessageBytes()) != null) {
+      decoder.skipOversizedMessages();
+    }
     resources.unauthenticatedConnections().onAuthenticated(channel);
     startIdleTimer(channel);
   }
@@ -360,15 +373,13 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
     }
     handler
         .handleAsync(currentPeer, request, workers)
-        .whenComplete(
-            (answer, failure) -> {
-              if (failure == null) {
-                handler.encryptReply(
-                    currentPeer, () -> wrapAndSendAnswer(channel, current, answer));
-              } else {
-                closeAfterError(channel, failure);
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          if (failure == null) {
+            handler.encryptReply(currentPeer, () -> wrapAndSendAnswer(channel, current, answer));
+          } else {
+            closeAfterError(channel, failure);
+          }
+        });
   }
 
   private void wrapAndSendAnswer(
@@ -401,16 +412,15 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
     ByteBuf header = Unpooled.buffer(Integer.BYTES).writeInt(unsentReplyBytes);
     channel
         .writeAndFlush(Unpooled.wrappedBuffer(header, Unpooled.wrappedBuffer(wire)))
-        .addListener(
-            done -> {
-              lastActivityNanos = System.nanoTime();
-              unsentReplyBytes = 0;
-              if (!done.isSuccess() || isOverConnectionLimit) {
-                channel.close();
-              }
-              finishFrame(channel);
-              reportBufferedBytes(channel);
-            });
+        .addListener(done -> {
+          lastActivityNanos = System.nanoTime();
+          unsentReplyBytes = 0;
+          if (!done.isSuccess() || isOverConnectionLimit || hasSkippedMessage) {
+            channel.close();
+          }
+          finishFrame(channel);
+          reportBufferedBytes(channel);
+        });
     reportBufferedBytes(channel);
   }
 
@@ -427,14 +437,13 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
   private void sendHandshakeReply(Channel channel, ByteBuf bytes) {
     channel
         .writeAndFlush(bytes)
-        .addListener(
-            done -> {
-              lastActivityNanos = System.nanoTime();
-              finishFrame(channel);
-              if (!done.isSuccess()) {
-                channel.close();
-              }
-            });
+        .addListener(done -> {
+          lastActivityNanos = System.nanoTime();
+          finishFrame(channel);
+          if (!done.isSuccess()) {
+            channel.close();
+          }
+        });
   }
 
   /**

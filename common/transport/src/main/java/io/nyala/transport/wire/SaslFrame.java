@@ -25,6 +25,14 @@ public sealed interface SaslFrame {
   /** A message that arrived after the negotiation. */
   record Message(byte[] payload) implements SaslFrame {}
 
+  /** Stands for a message that exceeded the limit, and whose bytes were all skipped. */
+  record Oversized() implements SaslFrame {
+    @Override
+    public byte[] payload() {
+      return new byte[0];
+    }
+  }
+
   /** The status byte of a negotiation frame. */
   enum Status {
     /** The first frame of the client. */

@@ -17,6 +17,8 @@ public final class SaslFrameDecoder extends ByteToMessageDecoder {
 
   private int maxFrameBytes;
   private boolean negotiating = true;
+  private boolean skipsOversizedMessages;
+  private long bytesToSkip;
 
   public SaslFrameDecoder(int maxHandshakeFrameBytes) {
     this.maxFrameBytes = maxHandshakeFrameBytes;
@@ -28,6 +30,14 @@ public final class SaslFrameDecoder extends ByteToMessageDecoder {
     maxFrameBytes = maxMessageBytes;
   }
 
+  /**
+   * Reports a message over the limit as {@link SaslFrame.Oversized} instead of an error. A client
+   * reads no explanation until it has sent its whole message. Call after {@link #onAuthenticated}.
+   */
+  public void skipOversizedMessages() {
+    skipsOversizedMessages = true;
+  }
+
   /** Returns the number of received bytes that do not form a whole frame yet. */
   public int incompleteFrameBytes() {
     return actualReadableBytes();
@@ -36,6 +46,15 @@ public final class SaslFrameDecoder extends ByteToMessageDecoder {
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
       throws MalformedFrameException {
+    if (bytesToSkip > 0) {
+      int count = (int) Math.min(bytesToSkip, in.readableBytes());
+      in.skipBytes(count);
+      bytesToSkip -= count;
+      if (bytesToSkip == 0) {
+        out.add(new SaslFrame.Oversized());
+      }
+      return;
+    }
     int statusBytes = negotiating ? STATUS_BYTES : 0;
     SaslFrame.Status status =
         negotiating
@@ -45,6 +64,11 @@ public final class SaslFrameDecoder extends ByteToMessageDecoder {
       return;
     }
     int length = in.getInt(in.readerIndex() + statusBytes);
+    if (length > maxFrameBytes && skipsOversizedMessages) {
+      in.skipBytes(LENGTH_BYTES);
+      bytesToSkip = length;
+      return;
+    }
     if (length < 0 || length > maxFrameBytes) {
       throw new MalformedFrameException(
           "a frame of "

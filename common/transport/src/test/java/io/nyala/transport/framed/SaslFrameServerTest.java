@@ -31,6 +31,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import javax.security.auth.Subject;
 import javax.security.sasl.SaslException;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -93,6 +94,8 @@ final class SaslFrameServerTest {
     server.close();
   }
 
+  private static volatile boolean explainsOversizedMessages;
+
   /** Answers {@code principal:message}; "boom" throws, and so does the record of a refusal. */
   private static final class Echo implements MessageHandler {
     @Override
@@ -105,6 +108,13 @@ final class SaslFrameServerTest {
         throw new IllegalStateException("asked for");
       }
       return ByteBuffer.wrap((peer.principal() + ":" + text).getBytes(UTF_8));
+    }
+
+    @Override
+    public @Nullable ByteBuffer replyToOversizedMessage(int maxMessageBytes) {
+      return explainsOversizedMessages
+          ? ByteBuffer.wrap(("over " + maxMessageBytes).getBytes(UTF_8))
+          : null;
     }
 
     /** Clients of other tests may go during a call, too. */
@@ -192,11 +202,9 @@ final class SaslFrameServerTest {
   @Test
   void refusesATicketForAnotherService() throws Exception {
     try (WireClient client = client()) {
-      assertThatThrownBy(
-              () ->
-                  client.authenticate(
-                      QualityOfProtection.AUTHENTICATION,
-                      ServicePrincipal.parse("other/localhost")))
+      assertThatThrownBy(() ->
+              client.authenticate(
+                  QualityOfProtection.AUTHENTICATION, ServicePrincipal.parse("other/localhost")))
           .isInstanceOf(SaslException.class)
           .hasMessageContaining("GSS initiate failed");
       client.expectEnd();
@@ -261,6 +269,22 @@ final class SaslFrameServerTest {
       client.out.writeInt(length);
       client.out.flush();
       client.expectEnd();
+    }
+    assertStillServes();
+  }
+
+  @Test
+  void explainsAnOversizedMessageOnceItHasArrived() throws Exception {
+    explainsOversizedMessages = true;
+    try (WireClient client = client()) {
+      client.authenticate(QualityOfProtection.INTEGRITY, SERVICE);
+      client.out.writeInt(FRAME_LIMIT + 1);
+      client.out.write(new byte[FRAME_LIMIT + 1]);
+      client.out.flush();
+      assertThat(client.receive()).isEqualTo("over " + FRAME_LIMIT);
+      client.expectEnd();
+    } finally {
+      explainsOversizedMessages = false;
     }
     assertStillServes();
   }

@@ -33,7 +33,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.thrift.TApplicationException;
 import org.apache.thrift.TException;
+import org.apache.thrift.protocol.TBinaryProtocol;
+import org.apache.thrift.protocol.TMessage;
+import org.apache.thrift.protocol.TMessageType;
+import org.apache.thrift.transport.TMemoryBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,6 +153,26 @@ public final class ThriftEndpoint implements MessageHandler {
         message);
   }
 
+  /** Thrift's clients report an exception before they compare its name with that of their call. */
+  @Override
+  public ByteBuffer replyToOversizedMessage(int maxMessageBytes) {
+    String text =
+        "The request is larger than the limit of "
+            + maxMessageBytes
+            + " bytes (nyala.thrift.frame.bytes), and was not run. Connect again, and split the"
+            + " statement or load its values into a table";
+    try {
+      TMemoryBuffer reply = new TMemoryBuffer(2 * text.length());
+      TBinaryProtocol out = new TBinaryProtocol(reply);
+      out.writeMessageBegin(new TMessage("", TMessageType.EXCEPTION, 0));
+      new TApplicationException(TApplicationException.PROTOCOL_ERROR, text).write(out);
+      out.writeMessageEnd();
+      return ByteBuffer.wrap(reply.getArray(), 0, reply.length());
+    } catch (TException e) {
+      throw new IllegalStateException("Cannot write a reply to memory", e);
+    }
+  }
+
   @Override
   public Claimant claimantOf(Peer peer) {
     return claimantOf(
@@ -183,16 +208,15 @@ public final class ThriftEndpoint implements MessageHandler {
       AuthenticatedName.Authority authority, Supplier<UserIdentity> caller, ByteBuffer message)
       throws TException {
     PositionCookie noCookie = new PositionCookie(Optional.empty());
-    return runOnCallingThread(
-        workers ->
-            handleAsync(
-                authority,
-                caller,
-                message,
-                noCookie,
-                /* hasHeaderOfHiveDriver= */ true,
-                /* userAgent= */ "",
-                workers));
+    return runOnCallingThread(workers ->
+        handleAsync(
+            authority,
+            caller,
+            message,
+            noCookie,
+            /* hasHeaderOfHiveDriver= */ true,
+            /* userAgent= */ "",
+            workers));
   }
 
   /**

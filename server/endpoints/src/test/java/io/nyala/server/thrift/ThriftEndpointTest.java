@@ -86,6 +86,16 @@ final class ThriftEndpointTest {
         QualityOfProtection.PRIVACY);
   }
 
+  @Test
+  void generatedClientReadsTheRefusalOfAnOversizedMessage() throws TException {
+    ByteBuffer reply = calls.replyToOversizedMessage(65_536);
+    TCLIService.Client client =
+        new TCLIService.Client(
+            new TBinaryProtocol(new TMemoryInputTransport(reply.array(), 0, reply.limit())));
+    assertThatThrownBy(client::recv_ExecuteStatement)
+        .hasMessageContaining("65536 bytes (nyala.thrift.frame.bytes)");
+  }
+
   /** A generated client whose messages go straight into the endpoint. */
   private static final class Client {
     final Peer peer;
@@ -456,11 +466,10 @@ final class ThriftEndpointTest {
     Map<String, String> two = Map.of("hive.server2.proxy.user", "alice", "impala.doas.user", "bob");
     assertThat(openFor(hue, two).isSetSessionHandle()).isFalse();
     assertThat(endpoint.operations.queries())
-        .anySatisfy(
-            query -> {
-              assertThat(query.user()).isEqualTo("alice");
-              assertThat(query.realUser()).isEqualTo("hue");
-            });
+        .anySatisfy(query -> {
+          assertThat(query.user()).isEqualTo("alice");
+          assertThat(query.realUser()).isEqualTo("hue");
+        });
     calls.onClosed(hue.peer);
   }
 
@@ -520,11 +529,10 @@ final class ThriftEndpointTest {
     assertThat(endpoint.operations.queries())
         .filteredOn(query -> query.statement().contains("by token"))
         .singleElement()
-        .satisfies(
-            query -> {
-              assertThat(query.user()).isEqualTo("alice");
-              assertThat(query.realUser()).isEqualTo("hue");
-            });
+        .satisfies(query -> {
+          assertThat(query.user()).isEqualTo("alice");
+          assertThat(query.realUser()).isEqualTo("hue");
+        });
   }
 
   @Test
