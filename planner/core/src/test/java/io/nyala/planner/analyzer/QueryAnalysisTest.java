@@ -219,10 +219,8 @@ class QueryAnalysisTest {
                 "select b, sum(c) from t group by b having exists (select 1 from other.t o where cast(o.z as string) = t.b)"))
         .contains("LogicalFilter")
         .contains("variablesSet");
-    assertThatThrownBy(
-            () ->
-                fixture.analyze(
-                    "select b, (select max(x) from u where u.a = t.a) from t group by b"))
+    assertThatThrownBy(() ->
+            fixture.analyze("select b, (select max(x) from u where u.a = t.a) from t group by b"))
         .hasMessageContaining("Expression not in GROUP BY key 'a'");
   }
 
@@ -384,6 +382,18 @@ class QueryAnalysisTest {
     CreateView create = (CreateView) fixture.planner().parse("create view w as " + text);
     String stored = fixture.planner().analyzeView(create, fixture.context("admin")).expandedText();
     assertThat(plan(stored)).as(stored).isEqualTo(plan(text));
+  }
+
+  @Test
+  void longChainOfViewsIsNotCalledRecursive() {
+    Column column = new Column("m", DataType.INT, "");
+    catalog.view("chain1", "select 1 m", column);
+    for (int i = 2; i <= 33; i++) {
+      catalog.view("chain" + i, "select m from chain" + (i - 1), column);
+    }
+    assertThat(fixture.analyze("select * from chain32").outputColumns()).hasSize(1);
+    assertThatThrownBy(() -> fixture.analyze("select * from chain33"))
+        .hasMessageContaining("nested more than 32 levels");
   }
 
   @Test

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
@@ -67,8 +68,8 @@ public final class AnalysisContext {
    */
   private final SqlTextCounters textCounters;
 
-  /** The number of nested views that enclose the SQL text being analysed. */
-  private final int viewDepth;
+  /** The nested views that enclose the SQL text being analysed. */
+  private final List<TableName> enclosingViews;
 
   /** Collects edits to the statement's SQL text; null if no edited text is needed. */
   private final @Nullable TextReplacements textReplacements;
@@ -142,7 +143,7 @@ public final class AnalysisContext {
       @Nullable CommonTables commonTables,
       String currentCommonTableName,
       SqlTextCounters textCounters,
-      int viewDepth,
+      List<TableName> enclosingViews,
       @Nullable TextReplacements textReplacements,
       Editor policyEditor,
       String origin,
@@ -153,7 +154,7 @@ public final class AnalysisContext {
     this.commonTables = commonTables;
     this.currentCommonTableName = currentCommonTableName;
     this.textCounters = textCounters;
-    this.viewDepth = viewDepth;
+    this.enclosingViews = enclosingViews;
     this.textReplacements = textReplacements;
     this.policyEditor = policyEditor;
     this.origin = origin;
@@ -168,7 +169,7 @@ public final class AnalysisContext {
         null,
         "",
         new SqlTextCounters("t"),
-        0,
+        List.of(),
         null,
         Editor.UNKNOWN,
         TextOrigin.STATEMENT_ORIGIN,
@@ -192,7 +193,7 @@ public final class AnalysisContext {
         null,
         "",
         textCounters,
-        viewDepth + 1,
+        Stream.concat(enclosingViews.stream(), Stream.of(view.name())).toList(),
         null,
         policyEditor,
         origin.isEmpty() ? TextOrigin.ofView(view.name()) : origin,
@@ -218,7 +219,7 @@ public final class AnalysisContext {
         null,
         "",
         new SqlTextCounters(key + "/" + policyPart + "/"),
-        viewDepth,
+        enclosingViews,
         null,
         textEditor,
         origin.isEmpty() ? TextOrigin.ofPolicy(table) : origin,
@@ -265,7 +266,7 @@ public final class AnalysisContext {
         tables,
         enclosingCommonTable,
         textCounters,
-        viewDepth,
+        enclosingViews,
         textReplacements,
         policyEditor,
         origin,
@@ -284,7 +285,7 @@ public final class AnalysisContext {
         commonTables,
         currentCommonTableName,
         textCounters,
-        viewDepth,
+        enclosingViews,
         newReplacements,
         policyEditor,
         origin,
@@ -300,7 +301,7 @@ public final class AnalysisContext {
         commonTables,
         currentCommonTableName,
         textCounters,
-        viewDepth,
+        enclosingViews,
         textReplacements,
         policyEditor,
         origin,
@@ -444,7 +445,11 @@ public final class AnalysisContext {
   }
 
   public int viewDepth() {
-    return viewDepth;
+    return enclosingViews.size();
+  }
+
+  public boolean isInsideView(TableName view) {
+    return enclosingViews.contains(view);
   }
 
   /**

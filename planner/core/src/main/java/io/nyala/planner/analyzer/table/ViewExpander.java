@@ -59,13 +59,18 @@ final class ViewExpander {
 
   AnalyzedQuery expand(TableSnapshot view, TableUse use, String tableReferenceKey) {
     if (analysisContext.viewDepth() >= MAX_VIEW_DEPTH) {
-      throw SemanticErrors.withoutLocation(
-          ErrorCode.SEMANTIC_ERROR,
-          "Recursive view "
-              + view.name()
-              + " detected: the limit of nested views is "
-              + MAX_VIEW_DEPTH
-              + ". Check whether the view reads itself through other views");
+      throw analysisContext.isInsideView(view.name())
+          ? SemanticErrors.withoutLocation(
+              ErrorCode.SEMANTIC_ERROR,
+              "Recursive view "
+                  + view.name()
+                  + " detected: it reads itself, directly or through other views. Change one of"
+                  + " these views")
+          : SemanticErrors.withoutLocation(
+              ErrorCode.STATEMENT_TOO_LARGE,
+              "The statement reads views that are nested more than "
+                  + MAX_VIEW_DEPTH
+                  + " levels deep. Store the result of an inner view in a table");
     }
     ParsedView parsed = parse(view);
     AnalyzedQuery query = analyzeViewQuery(view, parsed);
