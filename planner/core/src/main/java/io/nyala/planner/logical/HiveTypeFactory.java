@@ -3,12 +3,14 @@ package io.nyala.planner.logical;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rel.type.StructKind;
 import org.apache.calcite.sql.type.SqlTypeFactoryImpl;
 import org.apache.calcite.sql.type.SqlTypeMappingRule;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,17 @@ public final class HiveTypeFactory extends SqlTypeFactoryImpl {
           : new NestedRelType(nested.dataType(), nullable);
     }
     return super.createTypeWithNullability(type, nullable);
+  }
+
+  /**
+   * Also ends the planning of a cancelled statement. Calcite's rules never check for an interrupt,
+   * but they derive a row type for almost every node that they create.
+   */
+  @Override
+  public RelDataType createStructType(
+      StructKind kind, List<RelDataType> types, List<String> names) {
+    CancellationToken.checkThreadInterrupt();
+    return super.createStructType(kind, types, names);
   }
 
   /** All queries share the types with equal texts, so a name must not look like two columns. */

@@ -1,10 +1,12 @@
 package io.nyala.planner.logical;
 
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.type.DataType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.calcite.rel.type.RelDataTypeFamily;
 import org.apache.calcite.rel.type.RelDataTypeImpl;
 import org.apache.calcite.sql.type.SqlTypeName;
@@ -17,13 +19,32 @@ import org.apache.calcite.sql.type.SqlTypeName;
 final class NestedRelType extends RelDataTypeImpl {
   private static final Pattern PLAIN_NAME = Pattern.compile("[^:,<>]*");
 
+  /** Without a limit, {@code struct(a, a)} would double the type in each of many subqueries. */
+  private static final int MAX_PARTS = 50_000;
+
   private final DataType dataType;
   private final boolean nullable;
 
   NestedRelType(DataType dataType, boolean nullable) {
+    if (countParts(dataType, 0) > MAX_PARTS) {
+      throw new NyalaException(
+          ErrorCode.STATEMENT_TOO_LARGE,
+          "A nested type has more than "
+              + MAX_PARTS
+              + " fields and elements on all its levels. Build the value from fewer fields");
+    }
     this.dataType = dataType;
     this.nullable = nullable;
     computeDigest();
+  }
+
+  /** Adds the parts of a type to a count, and stops soon after the limit. */
+  private static int countParts(DataType type, int countSoFar) {
+    int count = countSoFar;
+    for (DataType child : type.children()) {
+      count = count > MAX_PARTS ? count : countParts(child, count + 1);
+    }
+    return count;
   }
 
   DataType dataType() {
@@ -53,17 +74,17 @@ final class NestedRelType extends RelDataTypeImpl {
   protected void generateTypeString(StringBuilder text, boolean withDetail) {
     text.append(dataType.hiveName().toLowerCase(Locale.ROOT));
     // A field named "a:int,b" looks like two fields, and all queries share Calcite's equal types.
-    List<String> names = fieldNamesOf(dataType).toList();
+    List<String> names = new ArrayList<>();
+    collectFieldNames(dataType, names);
     if (!names.stream().allMatch(PLAIN_NAME.asMatchPredicate())) {
       text.append(names.stream().map(name -> name.toLowerCase(Locale.ROOT).length()).toList());
     }
   }
 
-  private static Stream<String> fieldNamesOf(DataType type) {
-    Stream<String> own =
-        type instanceof DataType.StructType struct
-            ? struct.fields().stream().map(DataType.StructType.Field::name)
-            : Stream.empty();
-    return Stream.concat(own, type.children().stream().flatMap(NestedRelType::fieldNamesOf));
+  private static void collectFieldNames(DataType type, List<String> names) {
+    if (type instanceof DataType.StructType struct) {
+      struct.fields().forEach(field -> names.add(field.name()));
+    }
+    type.children().forEach(child -> collectFieldNames(child, names));
   }
 }

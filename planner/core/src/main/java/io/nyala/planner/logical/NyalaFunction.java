@@ -1,6 +1,7 @@
 package io.nyala.planner.logical;
 
 import io.nyala.semantics.function.ResolvedFunction;
+import io.nyala.spi.session.CancellationToken;
 import java.util.Locale;
 import java.util.Objects;
 import org.apache.calcite.sql.SqlFunction;
@@ -64,8 +65,19 @@ public final class NyalaFunction extends SqlFunction {
     return enclosingViewOrPolicy;
   }
 
+  /** Returns how often the expression that replaces a call contains the call's first operand. */
+  public int copiesOfFirstOperand(int operandCount) {
+    return switch (function.name()) {
+      case "nullif", "between" -> 2;
+      case "field", "elt" -> operandCount - 1;
+      default -> 1;
+    };
+  }
+
   @Override
   public boolean isDeterministic() {
+    // Many of Calcite's walks over expressions ask this, and none checks for an interrupt.
+    CancellationToken.checkThreadInterrupt();
     return function.properties().deterministic();
   }
 

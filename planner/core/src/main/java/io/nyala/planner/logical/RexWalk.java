@@ -1,5 +1,6 @@
 package io.nyala.planner.logical;
 
+import io.nyala.spi.session.CancellationToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -67,6 +68,7 @@ public final class RexWalk extends RexShuttle {
 
   @Override
   public RexNode visitCall(RexCall node) {
+    CancellationToken.checkThreadInterrupt();
     RexNode result = visitor.apply(node);
     return result == null ? super.visitCall(node) : result;
   }

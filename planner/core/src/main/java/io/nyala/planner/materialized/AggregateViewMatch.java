@@ -84,6 +84,10 @@ final class AggregateViewMatch {
     RelNode current = query;
     List<RexNode> fields = RelNodes.fieldReferences(query);
     while (current instanceof Project project) {
+      if (!fields.stream()
+          .allMatch(field -> RelNodes.isSubstitutionSmall(field, project.getProjects()))) {
+        return Optional.empty();
+      }
       fields =
           fields.stream().map(field -> RelNodes.substitute(field, project.getProjects())).toList();
       current = project.getInput();

@@ -230,7 +230,10 @@ public final class ColumnPruning {
         return false;
       }
     }
-    return upper.getVariablesSet().isEmpty() && lower.getVariablesSet().isEmpty();
+    return upper.getVariablesSet().isEmpty()
+        && lower.getVariablesSet().isEmpty()
+        && upper.getProjects().stream()
+            .allMatch(expression -> RelNodes.isRepetitionSmall(expression, lower.getProjects()));
   }
 
   private static PrunedNode pruneFilter(Filter filter, ImmutableBitSet neededFields) {

@@ -2,14 +2,17 @@ package io.nyala.planner.rule;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
+import io.nyala.planner.logical.NyalaFunction;
 import io.nyala.planner.logical.Projection;
 import io.nyala.planner.logical.RelClusters;
 import io.nyala.planner.logical.RexWalk;
+import io.nyala.spi.session.CancellationToken;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
 import org.apache.calcite.plan.Contexts;
 import org.apache.calcite.rel.RelNode;
@@ -22,6 +25,8 @@ import org.apache.calcite.rel.logical.LogicalValues;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.rex.RexBuilder;
+import org.apache.calcite.rex.RexCall;
+import org.apache.calcite.rex.RexFieldAccess;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexShuttle;
@@ -145,6 +150,7 @@ public final class RelNodes {
 
   /** Applies a function to each input of a node. Returns the node itself if no input changes. */
   public static RelNode rewriteInputs(RelNode rel, UnaryOperator<RelNode> rewrite) {
+    CancellationToken.checkThreadInterrupt();
     List<RelNode> inputs = new ArrayList<>();
     boolean changed = false;
     for (RelNode input : rel.getInputs()) {
@@ -171,11 +177,49 @@ public final class RelNodes {
    * from the previous x, the size doubles with every projection.
    */
   public static boolean isSubstitutionSmall(RexNode rex, List<? extends RexNode> replacements) {
-    long growth = 0;
+    return sumOverNodes(rex, node -> growthOf(node, replacements))
+        <= MAX_NODES_ADDED_BY_SUBSTITUTION;
+  }
+
+  /**
+   * Like {@link #isSubstitutionSmall}, but counts only the copies that functions such as {@code
+   * nullif} make of the replacements.
+   */
+  static boolean isRepetitionSmall(RexNode rex, List<? extends RexNode> replacements) {
+    double growth = sumOverNodes(rex, node -> growthOf(node, replacements));
     for (RexInputRef reference : RexWalk.outermost(RexInputRef.class, rex)) {
-      growth += replacements.get(reference.getIndex()).nodeCount() - 1;
+      growth -= growthOf(reference, replacements);
     }
     return growth <= MAX_NODES_ADDED_BY_SUBSTITUTION;
+  }
+
+  private static double growthOf(RexNode node, List<? extends RexNode> replacements) {
+    if (!(node instanceof RexInputRef reference)) {
+      return 0;
+    }
+    RexNode replacement = replacements.get(reference.getIndex());
+    return replacement.nodeCount() > MAX_NODES_ADDED_BY_SUBSTITUTION
+        ? replacement.nodeCount() - 1
+        : sumOverNodes(replacement, _ -> 1) - 1;
+  }
+
+  /** Sums over the nodes of an expression, including the copies that its translation will add. */
+  private static double sumOverNodes(RexNode rex, ToDoubleFunction<RexNode> weight) {
+    CancellationToken.checkThreadInterrupt();
+    double sum = weight.applyAsDouble(rex);
+    if (rex instanceof RexFieldAccess access) {
+      sum += sumOverNodes(access.getReferenceExpr(), weight);
+    } else if (rex instanceof RexCall call) {
+      int copies =
+          call.getOperator() instanceof NyalaFunction function
+              ? function.copiesOfFirstOperand(call.getOperands().size())
+              : 1;
+      for (RexNode operand : call.getOperands()) {
+        sum += copies * sumOverNodes(operand, weight);
+        copies = 1;
+      }
+    }
+    return sum;
   }
 
   /** Replaces each field reference by the expression at that position in {@code replacements}. */

@@ -3,6 +3,7 @@ package io.nyala.planner.translate;
 import io.nyala.planner.logical.HiveOperators;
 import io.nyala.planner.logical.NyalaFunction;
 import io.nyala.planner.logical.RelTypes;
+import io.nyala.planner.logical.RepeatedOperands;
 import io.nyala.planner.logical.UserSqlFunction;
 import io.nyala.semantics.function.ResolvedFunction;
 import io.nyala.semantics.interpret.ConstantFolder;
@@ -17,7 +18,10 @@ import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.expression.Expression.Special;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntUnaryOperator;
@@ -33,7 +37,8 @@ import org.apache.calcite.sql.SqlKind;
  * Translates Calcite's expressions to the expressions of the distributed plan. Calcite's
  * comparisons and logical operators become calls of built-in functions, or {@link Special} nodes
  * (forms such as AND, CASE and IN). Any other operator becomes a call of the function with the same
- * name in lower case.
+ * name in lower case. Not thread-safe: an instance limits the {@link RepeatedOperands} of all the
+ * expressions that it translates.
  */
 public final class RexTranslator {
   private static final Literal TRUE = new Literal(DataType.BOOLEAN, true);
@@ -47,6 +52,7 @@ public final class RexTranslator {
   private static final int MAX_CONCAT_ARGUMENTS = 32;
 
   private final RexBuilder builder;
+  private final RepeatedOperands repeatedOperands = new RepeatedOperands();
 
   public RexTranslator(RexBuilder builder) {
     this.builder = builder;
@@ -68,6 +74,7 @@ public final class RexTranslator {
    */
   public Expression translate(RexNode rex, IntUnaryOperator fieldToColumn) {
     CancellationToken.checkThreadInterrupt();
+    repeatedOperands.addOriginalNode();
     if (rex instanceof RexInputRef reference) {
       return new ColumnReference(
           fieldToColumn.applyAsInt(reference.getIndex()), RelTypes.toDataType(reference.getType()));
@@ -105,12 +112,19 @@ public final class RexTranslator {
           case OR -> RexUtil.flattenOr(call.getOperands());
           default -> call.getOperands();
         };
+    long[] nodeCounts = new long[operands.size()];
     for (RexNode operand : operands) {
+      long countBefore = repeatedOperands.nodeCount();
       arguments.add(translate(operand, fieldToColumn));
+      nodeCounts[arguments.size() - 1] = repeatedOperands.nodeCount() - countBefore;
     }
     DataType type = RelTypes.toDataType(call.getType());
     if (call.getOperator() instanceof NyalaFunction function) {
-      return withOrigin(function.origin(), function.function().createCall(arguments));
+      Expression result = function.function().createCall(arguments);
+      if (function.function().definition().rewrite() != null) {
+        countRepeatedArguments(result, arguments, nodeCounts);
+      }
+      return withOrigin(function.origin(), result);
     }
     if (call.getOperator() instanceof UserSqlFunction function) {
       throw new NyalaException(
@@ -146,6 +160,27 @@ public final class RexTranslator {
       case MOD -> new Call("%", type, arguments);
       default -> new Call(call.getOperator().getName().toLowerCase(Locale.ROOT), type, arguments);
     };
+  }
+
+  /** Counts the further copies of arguments in the expression that has replaced a call. */
+  private void countRepeatedArguments(
+      Expression rewritten, List<Expression> arguments, long[] nodeCounts) {
+    IdentityHashMap<Expression, Integer> positions = new IdentityHashMap<>();
+    for (int i = 0; i < arguments.size(); i++) {
+      positions.put(arguments.get(i), i);
+    }
+    boolean[] isUsed = new boolean[arguments.size()];
+    Deque<Expression> unvisited = new ArrayDeque<>(List.of(rewritten));
+    while (!unvisited.isEmpty()) {
+      Expression node = unvisited.pop();
+      Integer position = positions.get(node);
+      if (position == null) {
+        unvisited.addAll(node.children());
+      } else {
+        repeatedOperands.addRepeatedNodes(isUsed[position] ? nodeCounts[position] : 0);
+        isUsed[position] = true;
+      }
+    }
   }
 
   /**

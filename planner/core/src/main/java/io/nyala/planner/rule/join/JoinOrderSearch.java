@@ -1,5 +1,6 @@
 package io.nyala.planner.rule.join;
 
+import io.nyala.spi.session.CancellationToken;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,7 @@ final class JoinOrderSearch {
       best[1 << leaf] = new Tree(1L << leaf, 0, null, null);
     }
     for (int set = 1; set < best.length; set++) {
+      CancellationToken.checkThreadInterrupt();
       if (best[set] == null) {
         best[set] = cheapestJoinOfTwoSubsets(best, set, false);
         if (best[set] == null) {
@@ -114,6 +116,7 @@ final class JoinOrderSearch {
       forest.add(new Tree(1L << leaf, 0, null, null));
     }
     while (forest.size() > 1) {
+      CancellationToken.checkThreadInterrupt();
       int bestA = -1;
       int bestB = -1;
       double bestRows = Double.MAX_VALUE;
