@@ -41,7 +41,7 @@ final class UnionFunctions {
 
   private static Signature createUnionSignature(
       String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
-    Arguments.checkArgumentCount(name, argumentTypes, 2, Integer.MAX_VALUE);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 1 + Byte.MAX_VALUE); // A tag is a byte.
     if (!argumentTypes.get(0).isInteger()) {
       throw Arguments.wrongTypesError(name, argumentTypes, name + "(int, a, b, …)");
     }

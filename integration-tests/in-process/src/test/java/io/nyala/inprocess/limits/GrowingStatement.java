@@ -1,0 +1,48 @@
+package io.nyala.inprocess.limits;
+
+import static java.util.stream.Collectors.joining;
+
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * A statement that can be written in any size. In templates, {@code #} stands for the number of the
+ * repetition, from 1, and {@code §} for the number before it.
+ *
+ * @param usualSize a number of levels or items that has to be answered
+ */
+record GrowingStatement(String name, int usualSize, IntFunction<String> text) {
+  /**
+   * Puts {@code level} around {@code innermost} repeatedly. Each {@code @} marks the inner text.
+   */
+  static GrowingStatement deep(int usualSize, String frame, String level, String innermost) {
+    return new GrowingStatement(
+        frame.replace("@", level + " …"),
+        usualSize,
+        size -> {
+          String text = innermost;
+          for (int i = 1; i <= size; i++) {
+            text = number(level, i).replace("@", text);
+          }
+          return frame.replace("@", text);
+        });
+  }
+
+  /** Puts a list of items in place of each {@code @}. In the frame, {@code #} is their number. */
+  static GrowingStatement wide(int usualSize, String frame, String item, String separator) {
+    return new GrowingStatement(
+        frame.replace("@", item + separator + "…"),
+        usualSize,
+        size ->
+            number(frame, size)
+                .replace(
+                    "@",
+                    IntStream.rangeClosed(1, size)
+                        .mapToObj(i -> number(item, i))
+                        .collect(joining(separator))));
+  }
+
+  private static String number(String template, int number) {
+    return template.replace("#", "" + number).replace("§", "" + (number - 1));
+  }
+}
