@@ -7,7 +7,8 @@ package io.nyala.spi.error;
  * has.
  */
 public enum ErrorCode {
-  // Codes that Hive has too; their values were observed on HiveServer2 4.0.1
+  // Codes that Hive has too; their values were observed on HiveServer2 4.0.1. Hive's 08S01 is
+  // replaced in an open session, because connection pools take it for a lost connection.
   PARSE_ERROR(ErrorKind.USER, "42000", 40000),
   SEMANTIC_ERROR(ErrorKind.USER, "42000", 40000),
   TABLE_NOT_FOUND(ErrorKind.USER, "42S02", 10001),
@@ -60,7 +61,7 @@ public enum ErrorCode {
   SAMPLE_EXPRESSION(ErrorKind.USER, "42000", 10060),
   /** In {@code TABLESAMPLE (BUCKET x OUT OF y)}, x is greater than y. */
   SAMPLE_NUMERATOR(ErrorKind.USER, "42000", 10061),
-  VIEW_EXISTS(ErrorKind.USER, "08S01", 10073),
+  VIEW_EXISTS(ErrorKind.USER, "HY000", 10073),
   /** Several INSERT clauses of one statement write the same table or partition. */
   SAME_OUTPUT(ErrorKind.USER, "42000", 10087),
   /** A table function in the SELECT list is combined with GROUP BY. */
@@ -144,16 +145,16 @@ public enum ErrorCode {
   CONNECTOR_NOT_FOUND(ErrorKind.USER, "42000", 10428),
   CONCATENATE_NOT_MANAGED(ErrorKind.USER, "42000", 30034),
   WRITE_TO_VIEW(ErrorKind.USER, "42000", 10090),
-  CONSTRAINT_VIOLATED(ErrorKind.USER, "08S01", 2),
+  CONSTRAINT_VIOLATED(ErrorKind.USER, "23000", 2),
   WRONG_FILE_FORMAT(ErrorKind.USER, "64000", 20013),
-  ALTER_FAILED(ErrorKind.USER, "08S01", 40013),
-  TABLE_EXISTS(ErrorKind.USER, "08S01", 40000),
-  DDL_FAILED(ErrorKind.USER, "08S01", 40000),
+  ALTER_FAILED(ErrorKind.USER, "HY000", 40013),
+  TABLE_EXISTS(ErrorKind.USER, "HY000", 40000),
+  DDL_FAILED(ErrorKind.USER, "HY000", 40000),
   /**
    * A DDL statement on a function, such as CREATE FUNCTION, or a call of a built-in function
    * failed.
    */
-  FUNCTION_FAILED(ErrorKind.USER, "08S01", 1),
+  FUNCTION_FAILED(ErrorKind.USER, "HY000", 1),
   INVALID_SETTING(ErrorKind.USER, "42000", 1),
   ACCESS_DENIED(ErrorKind.ACCESS, "42000", 40000),
   /** A client asked to impersonate another user (a proxy user), and the server refused. */
