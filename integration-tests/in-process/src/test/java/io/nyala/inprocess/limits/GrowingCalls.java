@@ -22,10 +22,6 @@ final class GrowingCalls {
   private static final int MAX_ARGUMENTS = 4;
   private static final int TRIES_PER_COUNT = 40;
 
-  /** Arguments for the functions that the analyzer resolves itself, such as {@code nvl2}. */
-  private static final List<String> USUAL_LISTS =
-      List.of("a", "s", "list", "a,a", "s,s", "s,a", "ts,a", "a,a,a");
-
   private final QueryLab lab;
   private final boolean nestsLaterArguments;
   private final Map<String, DataType> types = new LinkedHashMap<>();
@@ -78,12 +74,7 @@ final class GrowingCalls {
   private GrowingStatement nest(FunctionDefinition function, List<String> arguments, int position) {
     String argument = arguments.get(position);
     String call = call(function, replace(arguments, position, "@"));
-    boolean fits =
-        lab.plan(query(function, call(function, arguments)))
-            .columns()
-            .getFirst()
-            .type()
-            .equals(types.get(argument));
+    boolean fits = function.resolve(typesOf(arguments)).returnType().equals(types.get(argument));
     String level = fits ? call : "if(" + call + " is null, null, " + argument + ")";
     return deep(4, "select @ from t", level, argument);
   }
@@ -102,10 +93,7 @@ final class GrowingCalls {
         }
       }
     }
-    return USUAL_LISTS.stream()
-        .map(list -> List.of(list.split(",", -1)))
-        .filter(arguments -> canPlan(function, arguments))
-        .findFirst();
+    return Optional.empty();
   }
 
   private boolean isAccepted(FunctionDefinition function, List<String> arguments) {
