@@ -89,9 +89,10 @@ final class ThriftEndpointTest {
   @Test
   void generatedClientReadsTheRefusalOfAnOversizedMessage() throws TException {
     ByteBuffer reply = calls.replyToOversizedMessage(65_536);
+    byte[] bytes = new byte[reply.remaining()];
+    reply.get(bytes);
     TCLIService.Client client =
-        new TCLIService.Client(
-            new TBinaryProtocol(new TMemoryInputTransport(reply.array(), 0, reply.limit())));
+        new TCLIService.Client(new TBinaryProtocol(new TMemoryInputTransport(bytes)));
     assertThatThrownBy(client::recv_ExecuteStatement)
         .hasMessageContaining("65536 bytes (nyala.thrift.frame.bytes)");
   }
