@@ -82,6 +82,7 @@ final class FileActions {
     ModelTable table = step.site.exports.get(directory).copy();
     table.kind = table.kind.isTransactional() ? table.kind : ModelKind.MANAGED;
     table.constraints.clear(); // Hive's format of exports has no constraints.
+    table.properties.remove("path"); // It would lead Spark to the files of the original.
     table.directories.clear();
     step.claimNewTable(table.kind);
     String location = table.kind.isPlain() && step.oneIn(3) ? step.newLocation(table) : "";
