@@ -1,6 +1,8 @@
 package io.nyala.inprocess.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nyala.inprocess.failover.MetastoreRelay.Fault;
@@ -87,6 +89,27 @@ final class LateDefinitionTest {
     socket.close();
     server.close();
     relay.close();
+  }
+
+  @Test
+  void aDropDuringTheTransferOfConstraintsLeavesNoDoubt() {
+    assumeFalse(IS_REAL, "needs a hook in the metastore");
+    String name = newName();
+    run("create table " + name + " (n int check (n > 0))");
+    Runnable drop =
+        () -> {
+          try {
+            otherEngine.drop_table("late", name, false);
+          } catch (TException e) {
+            throw new IllegalStateException(e);
+          }
+          throw new IllegalStateException("Hive fails on the constraint of a missing table");
+        };
+    server.metastore().beforeCall("add_check_constraint", drop);
+    assertThatThrownBy(() -> run("comment on column " + name + ".n is 'late'"))
+        .hasMessageContaining("Table not found");
+    run("create table " + name + " (n int)");
+    run("insert into " + name + " values (0)");
   }
 
   /** Each case runs with a metastore that checks, and with one that does not. */

@@ -366,6 +366,10 @@ public final class ConstraintTransfer {
         keeper.replace(note, after);
         keeper.end(note);
       } catch (NyalaException e) {
+        if (isDropped()) {
+          keeper.settleOrDefer(note);
+          throw HiveErrors.tableNotFound(name);
+        }
         // After a conflict, the stored columns are somebody else's, and must stay.
         if (!isChanged && e.code() == ErrorCode.STALE_SNAPSHOT) {
           keeper.settleOrDefer(note);
@@ -467,6 +471,14 @@ public final class ConstraintTransfer {
                 + failure.getMessage(),
             e);
       }
+    }
+  }
+
+  private boolean isDropped() {
+    try {
+      return keeper.router.table(name).isEmpty();
+    } catch (NyalaException e) {
+      return false;
     }
   }
 
