@@ -346,6 +346,20 @@ final class GuestTablesTest {
   }
 
   @Test
+  void aTenantsDropSparesATableThatHasMovedOutOfItsPath() {
+    String place = " (id int) location '$area/landing/e#'";
+    run("ann", "create external table a.e#" + place, "insert into a.e# values (1)");
+    run("admin", "alter table a.e# rename to b.e#");
+    assertDenied("bob", "another tenant", "insert into b.e# values (2)");
+    run(
+        "ann",
+        "create external table a.g#" + place + " tblproperties ('external.table.purge'='true')",
+        "drop table a.g#");
+    run("admin", "refresh b.e#");
+    assertThat(run("admin", "select id from b.e#")).isEqualTo("[[1]]");
+  }
+
+  @Test
   void aTenantsDropSparesAnInnerTableOfAnotherTenant() {
     String inner = " (id int) location '$home/t#/inner'";
     run(

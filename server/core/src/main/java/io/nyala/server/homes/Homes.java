@@ -11,6 +11,7 @@ import io.nyala.storage.hdfs.DirectoryOwner.Kind;
 import io.nyala.storage.metastore.cache.MetastoreCatalog;
 import io.nyala.storage.metastore.event.IdentifiedTable;
 import io.nyala.storage.metastore.location.LocationIndex;
+import io.nyala.storage.metastore.location.OwnedPaths.Origin;
 import io.nyala.storage.metastore.location.Places;
 import io.nyala.storage.metastore.location.RemotePaths;
 import io.nyala.storage.metastore.location.TableLocation;
@@ -322,7 +323,8 @@ public final class Homes implements TableFinder {
   /** Finds a table that is no guest, and that is unreadable or has moved to another tenant. */
   private boolean hasHiddenOwner(TableLocation directory) {
     return index.map().at(directory).stream()
-        .filter(owner -> owner.kind() == Kind.TABLE && !places.isGuest(owner.tableName()))
+        .filter(owner ->
+            owner.kind() == Kind.TABLE && !places.hasOrigin(owner.tableName(), Origin.GUEST))
         .anyMatch(owner ->
             neighbours.isUnreadable(owner.tableName())
                 || (places.isForeign(directory, owner)

@@ -10,6 +10,7 @@ import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.OwnerSearch;
 import io.nyala.storage.hdfs.UserFiles;
 import io.nyala.storage.metastore.location.OwnedPaths.Layout;
+import io.nyala.storage.metastore.location.OwnedPaths.Origin;
 import io.nyala.storage.metastore.model.SharingMark;
 import io.nyala.storage.metastore.source.CatalogOverlay;
 import io.nyala.storage.metastore.source.CatalogRouter;
@@ -241,6 +242,7 @@ record DeletionOwners(TablesByLocation tables, CatalogRouter router, LocationInd
     TableLocation location = TableLocation.of(owner);
     return (owner.kind() == Kind.TABLE || owner.kind() == Kind.PARTITION)
         && tables.places().isForeign(location, owner)
+        && !tables.places().hasOrigin(owner.tableName(), Origin.KEPT)
         && !isNestedInTable(location)
         && (!directory.holds(location)
             || location.isPartitionOf(directory)
@@ -383,7 +385,8 @@ record DeletionOwners(TablesByLocation tables, CatalogRouter router, LocationInd
       }
       return !tables
           .places()
-          .isGuest(otherName); // The cause can name a table that the user may not see.
+          .hasOrigin(
+              otherName, Origin.GUEST); // The cause can name a table that the user may not see.
     }
   }
 

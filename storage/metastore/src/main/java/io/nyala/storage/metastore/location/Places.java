@@ -146,20 +146,21 @@ public record Places(
     return !tenantOf(owner.database()).isEmpty() && isStranger(location, owner);
   }
 
-  /** Returns whether a location lies in the directory that a table kept when it left a tenant. */
+  /**
+   * Returns whether a location lies in the default directory that a table kept when it left a
+   * tenant. A kept directory in a tenant's path stays that tenant's.
+   */
   public boolean isKept(TableLocation location, TableName table) {
     return map.pathsOf(table)
         .filter(paths -> paths.origin() == OwnedPaths.Origin.KEPT)
         .flatMap(OwnedPaths::directory)
-        .filter(own -> TableLocation.of(own).holds(location))
+        .map(TableLocation::of)
+        .filter(own -> own.holds(location) && homeOf(own).equals(Optional.of(own)))
         .isPresent();
   }
 
-  /** Returns whether a statement has put a table on the files of others. */
-  public boolean isGuest(TableName table) {
-    return map.pathsOf(table)
-        .filter(paths -> paths.origin() == OwnedPaths.Origin.GUEST)
-        .isPresent();
+  public boolean hasOrigin(TableName table, OwnedPaths.Origin origin) {
+    return map.pathsOf(table).filter(paths -> paths.origin() == origin).isPresent();
   }
 
   /** Returns whether a database belongs to a tenant, and another database not to that tenant. */

@@ -8,6 +8,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.hdfs.DirectoryOwner;
 import io.nyala.storage.hdfs.DirectoryOwner.Kind;
 import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.metastore.location.OwnedPaths.Origin;
 import io.nyala.storage.metastore.model.SharingMark;
 import io.nyala.storage.metastore.source.CatalogRouter;
 import java.util.Collection;
@@ -99,7 +100,7 @@ public final class TablesByLocation {
         (owner, directory) ->
             !isAboveHome(owner, directory)
                 && !places.isStranger(directory, owner)
-                && !(places.isGuest(owner.tableName())
+                && !(places.hasOrigin(owner.tableName(), Origin.GUEST)
                     && places.isOfOtherTenant(owner.database(), table.database())));
   }
 
@@ -326,12 +327,11 @@ public final class TablesByLocation {
         && map.isDefaultDirectory(table.name(), TableLocation.of(table.location()));
   }
 
-  /** Renames an entry. One that leaves its tenant stays the home of its default directory. */
+  /** Renames an entry. One that leaves its tenant records the directory that it keeps there. */
   public void setName(Table entry, TableName name) {
     OwnedPaths.of(entry)
         .directory()
         .map(TableLocation::of)
-        .filter(own -> places.homeOf(own).equals(Optional.of(own)))
         .filter(own -> places.isOwnPlace(own, entry.getDbName()))
         .filter(own -> places.isStranger(own, name.database()))
         .ifPresent(own -> entry.putToParameters(SharingMark.KEPT, own.path()));
