@@ -99,7 +99,7 @@ final class LateDefinitionTest {
     Runnable drop =
         () -> {
           try {
-            otherEngine.drop_table("late", name, false);
+            otherEngine.drop_table_with_environment_context("late", name, false, KEEP_STATISTICS);
           } catch (TException e) {
             throw new IllegalStateException(e);
           }
