@@ -1,7 +1,7 @@
 package io.nyala.inprocess.limits;
 
-import static io.nyala.inprocess.limits.GrowingStatement.deep;
-import static io.nyala.inprocess.limits.GrowingStatement.wide;
+import static io.nyala.inprocess.limits.ScaledStatement.deep;
+import static io.nyala.inprocess.limits.ScaledStatement.wide;
 
 import io.nyala.inprocess.differential.QueryLab;
 import io.nyala.semantics.function.FunctionDefinition;
@@ -36,15 +36,15 @@ final class GrowingCalls {
   }
 
   /** Returns no statement if the function takes none of the tried arguments. */
-  List<GrowingStatement> of(FunctionDefinition function, Random random) {
+  List<ScaledStatement> of(FunctionDefinition function, Random random) {
     return findArguments(function, random)
         .map(arguments -> statements(function, arguments, random))
         .orElse(List.of());
   }
 
-  private List<GrowingStatement> statements(
+  private List<ScaledStatement> statements(
       FunctionDefinition function, List<String> arguments, Random random) {
-    List<GrowingStatement> statements = new ArrayList<>();
+    List<ScaledStatement> statements = new ArrayList<>();
     String first = arguments.getFirst();
     String varied = call(function, replace(arguments, 0, "if(a = #, null, " + first + ")"));
     switch (function.kind()) {
@@ -71,7 +71,7 @@ final class GrowingCalls {
   }
 
   /** Nests calls in one argument. A result of another type decides between NULL and the column. */
-  private GrowingStatement nest(FunctionDefinition function, List<String> arguments, int position) {
+  private ScaledStatement nest(FunctionDefinition function, List<String> arguments, int position) {
     String argument = arguments.get(position);
     String call = call(function, replace(arguments, position, "@"));
     boolean fits = function.resolve(typesOf(arguments)).returnType().equals(types.get(argument));

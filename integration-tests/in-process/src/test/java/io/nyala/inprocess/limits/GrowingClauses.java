@@ -1,7 +1,7 @@
 package io.nyala.inprocess.limits;
 
-import static io.nyala.inprocess.limits.GrowingStatement.deep;
-import static io.nyala.inprocess.limits.GrowingStatement.wide;
+import static io.nyala.inprocess.limits.ScaledStatement.deep;
+import static io.nyala.inprocess.limits.ScaledStatement.wide;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -15,13 +15,13 @@ final class GrowingClauses {
 
   private GrowingClauses() {}
 
-  static List<GrowingStatement> all() {
+  static List<ScaledStatement> all() {
     return Stream.of(deepExpressions(), wideExpressions(), deepQueries(), wideQueries())
         .flatMap(List::stream)
         .toList();
   }
 
-  private static List<GrowingStatement> deepExpressions() {
+  private static List<ScaledStatement> deepExpressions() {
     return List.of(
         deep(5, VALUE, "case @ when 1 then 2 when # then 3 end", "a"),
         deep(5, VALUE, "case when a = # then @ else 0 end", "a"),
@@ -46,7 +46,7 @@ final class GrowingClauses {
         deep(5, "select 1 from t x join t y on @", "(x.a = # and y.a = # or (@)) and x.b", "y.b"));
   }
 
-  private static List<GrowingStatement> wideExpressions() {
+  private static List<ScaledStatement> wideExpressions() {
     return List.of(
         wide(50, VALUE, "a + #", ", "),
         wide(50, VALUE, "a * #", " + "),
@@ -66,7 +66,7 @@ final class GrowingClauses {
         wide(20, "select 1 from t x join t y on @", "x.a = # and y.s = '#'", " or "));
   }
 
-  private static List<GrowingStatement> deepQueries() {
+  private static List<ScaledStatement> deepQueries() {
     return List.of(
         deep(5, TABLE, "select a, s from (@) q where a <> #", ROWS),
         deep(12, TABLE + " where a > 0", "select a + a a, s from (@) q", ROWS),
@@ -85,7 +85,7 @@ final class GrowingClauses {
         wide(5, "with c0 as (" + ROWS + "), @ select * from c#", "c# as (select * from c§)", ", "));
   }
 
-  private static List<GrowingStatement> wideQueries() {
+  private static List<ScaledStatement> wideQueries() {
     return List.of(
         wide(50, "select * from (values @) v", "(#, '#')", ", "),
         wide(30, "select count(*) from t group by @", "a + #", ", "),

@@ -1,6 +1,6 @@
 package io.nyala.inprocess.limits;
 
-import static io.nyala.inprocess.limits.GrowingStatement.deep;
+import static io.nyala.inprocess.limits.ScaledStatement.deep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -72,7 +72,7 @@ final class StatementGrowthTest {
 
   @Test
   void clausesGrowInProportion() throws Exception {
-    for (GrowingStatement statement : GrowingClauses.all()) {
+    for (ScaledStatement statement : GrowingClauses.all()) {
       check(statement, SCALE == 1);
     }
     assertThat(failures).isEmpty();
@@ -88,14 +88,14 @@ final class StatementGrowthTest {
     List<String> uncalled = new ArrayList<>();
     for (FunctionDefinition function : functions) {
       Random random = new Random(SEED + function.name().hashCode());
-      List<GrowingStatement> statements = List.of();
+      List<ScaledStatement> statements = List.of();
       for (String dialect : List.of("hive", "impala")) {
         if (statements.isEmpty()) {
           lab.setting("nyala.sql.dialect", dialect);
           statements = calls.of(function, random);
         }
       }
-      for (GrowingStatement statement : statements) {
+      for (ScaledStatement statement : statements) {
         check(statement, false);
       }
       if (statements.isEmpty()) {
@@ -112,9 +112,9 @@ final class StatementGrowthTest {
   @Test
   void cancelledPlanningEnds() throws Exception {
     Random random = new Random(SEED);
-    List<GrowingStatement> statements = new ArrayList<>(GrowingClauses.all());
+    List<ScaledStatement> statements = new ArrayList<>(GrowingClauses.all());
     Collections.shuffle(statements, random);
-    for (GrowingStatement statement : statements.subList(0, SCALE == 1 ? 6 : statements.size())) {
+    for (ScaledStatement statement : statements.subList(0, SCALE == 1 ? 6 : statements.size())) {
       String text = statement.text().apply(20 * SCALE * statement.usualSize());
       long cancelAt = THREADS.getTotalThreadAllocatedBytes() + random.nextInt(SCALE << 23);
       runUntil(cancelAt, () -> planOrRefuse(text));
@@ -146,14 +146,14 @@ final class StatementGrowthTest {
     String nested = deep(40, "select @ from t", "nullif(@, #)", "a").text().apply(40);
     assertThat(run(nested).refusal().map(NyalaException::code))
         .contains(ErrorCode.STATEMENT_TOO_LARGE);
-    GrowingStatement chain =
+    ScaledStatement chain =
         deep(40, "select a from @ where a > 0", "(select nullif(a, #) a from @) q", "t");
     assertThat(run(chain.text().apply(40)).refusal()).isEmpty();
   }
 
   private record Outcome(long allocatedBytes, Optional<NyalaException> refusal) {}
 
-  private void check(GrowingStatement statement, boolean needsAnswer) throws Exception {
+  private void check(ScaledStatement statement, boolean needsAnswer) throws Exception {
     if (!SELECTED.matcher(statement.name()).find()) {
       return;
     }

@@ -11,12 +11,12 @@ import java.util.stream.IntStream;
  *
  * @param usualSize a number of levels or items that has to be answered
  */
-record GrowingStatement(String name, int usualSize, IntFunction<String> text) {
+record ScaledStatement(String name, int usualSize, IntFunction<String> text) {
   /**
    * Puts {@code level} around {@code innermost} repeatedly. Each {@code @} marks the inner text.
    */
-  static GrowingStatement deep(int usualSize, String frame, String level, String innermost) {
-    return new GrowingStatement(
+  static ScaledStatement deep(int usualSize, String frame, String level, String innermost) {
+    return new ScaledStatement(
         frame.replace("@", level + " …"),
         usualSize,
         size -> {
@@ -29,8 +29,8 @@ record GrowingStatement(String name, int usualSize, IntFunction<String> text) {
   }
 
   /** Puts a list of items in place of each {@code @}. In the frame, {@code #} is their number. */
-  static GrowingStatement wide(int usualSize, String frame, String item, String separator) {
-    return new GrowingStatement(
+  static ScaledStatement wide(int usualSize, String frame, String item, String separator) {
+    return new ScaledStatement(
         frame.replace("@", item + separator + "…"),
         usualSize,
         size ->
