@@ -178,6 +178,7 @@ final class TableActions {
             step.oneIn(2) ? ModelKind.MANAGED : ModelKind.PURGED_EXTERNAL, original.format);
     step.claimNewTable(table.kind);
     table.traits.addAll(original.traits);
+    table.traits.remove(Trait.SKIPS_TRASH); // LIKE does not copy the property.
     return step.send(
             "CREATE",
             table.kind.keywords,
