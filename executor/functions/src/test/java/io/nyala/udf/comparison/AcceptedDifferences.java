@@ -178,6 +178,12 @@ final class AcceptedDifferences {
                   m.nyala() == null
                       && m.hasText(text -> text.trim().matches("\\d+:\\d+(:\\d+(\\.\\d*)?)?"))),
           value(
+              "no-seconds",
+              m ->
+                  m.nyala() != null
+                      && !m.nyalaFails()
+                      && m.hasText(text -> text.trim().matches("[-\\d]+ \\d\\d?:\\d\\d"))),
+          value(
               "zulu-time",
               m ->
                   m.hive() != null
@@ -193,11 +199,10 @@ final class AcceptedDifferences {
           value(
               "fraction-1969",
               m ->
-                  m.hasValue(
-                      value ->
-                          value instanceof TimestampValue time
-                              && time.seconds() < 0
-                              && time.nanos() > 0)),
+                  m.hasValue(value ->
+                      value instanceof TimestampValue time
+                          && time.seconds() < 0
+                          && time.nanos() > 0)),
           value(
               "stale-pattern",
               m ->
@@ -215,10 +220,9 @@ final class AcceptedDifferences {
                       && (length.nanos() > 0
                           || length.seconds() < 0
                           || IntStream.range(0, m.count())
-                              .anyMatch(
-                                  i ->
-                                      m.argument(i) instanceof TimestampValue time
-                                          && time.seconds() < 0))));
+                              .anyMatch(i ->
+                                  m.argument(i) instanceof TimestampValue time
+                                      && time.seconds() < 0))));
 
   private static final List<Entry> TYPES_AND_NULLS =
       List.of(
@@ -278,10 +282,9 @@ final class AcceptedDifferences {
                   m.argument(0) instanceof List<?> structs
                       && structs.stream().anyMatch(Objects::isNull)
                       && structs.stream()
-                          .anyMatch(
-                              struct ->
-                                  struct instanceof List<?> fields
-                                      && fields.stream().anyMatch(Objects::isNull))));
+                          .anyMatch(struct ->
+                              struct instanceof List<?> fields
+                                  && fields.stream().anyMatch(Objects::isNull))));
 
   private static final List<Entry> MASKING =
       List.of(
@@ -359,12 +362,11 @@ final class AcceptedDifferences {
 
   private static boolean hasMalformedText(Mismatch mismatch) {
     return IntStream.range(0, mismatch.count())
-        .anyMatch(
-            i ->
-                mismatch.argument(i) instanceof ByteString bytes
-                    && (mismatch.type(i).isCharacter() || mismatch.nyala() instanceof String)
-                    && !new ByteString(new String(bytes.toByteArray(), UTF_8).getBytes(UTF_8))
-                        .equals(bytes));
+        .anyMatch(i ->
+            mismatch.argument(i) instanceof ByteString bytes
+                && (mismatch.type(i).isCharacter() || mismatch.nyala() instanceof String)
+                && !new ByteString(new String(bytes.toByteArray(), UTF_8).getBytes(UTF_8))
+                    .equals(bytes));
   }
 
   private static boolean isHuge(@Nullable Object value) {
@@ -373,11 +375,10 @@ final class AcceptedDifferences {
 
   private static boolean isBefore(Mismatch mismatch, int year) {
     long day = LocalDate.of(year, 1, 1).toEpochDay();
-    return mismatch.hasValue(
-        value ->
-            value instanceof TimestampValue time
-                ? time.seconds() < day * 86_400
-                : value instanceof Long date && date < day);
+    return mismatch.hasValue(value ->
+        value instanceof TimestampValue time
+            ? time.seconds() < day * 86_400
+            : value instanceof Long date && date < day);
   }
 
   /** Returns whether Hive's mask shows each character that Nyala's mask shows, in that order. */
