@@ -189,8 +189,7 @@ final class WriteMarksTest {
                 .commits()
                 .locks()
                 .list(Optional.empty(), Optional.empty())
-                .forEach(
-                    lock -> second.commits().locks().release((long) Double.parseDouble(lock.id())));
+                .forEach(lock -> second.commits().locks().release(lock.getLockid()));
             TableName name = new TableName("default", table);
             assertThat(
                     second

@@ -229,7 +229,7 @@ final class SiteModel {
             && !tenantOf(name).equals(tenantOf(source))
             && !tenantOf(name).equals(PLATFORM)
             && !tenantOf(source).equals(PLATFORM)) {
-          view.traits.add(Trait.LOST_FOREIGN_SOURCE);
+          view.traits.add(ModelTable.Trait.LOST_FOREIGN_SOURCE);
         }
       }
     });
