@@ -182,7 +182,7 @@ final class AcceptedDifferences {
               m ->
                   m.nyala() != null
                       && !m.nyalaFails()
-                      && m.hasText(text -> text.trim().matches("[-\\d]+ \\d\\d?:\\d\\d"))),
+                      && m.hasText(text -> text.trim().matches("[-\\d]+ \\d\\d?:\\d\\d?a?"))),
           value(
               "zulu-time",
               m ->
