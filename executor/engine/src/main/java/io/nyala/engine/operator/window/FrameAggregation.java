@@ -1,10 +1,8 @@
 package io.nyala.engine.operator.window;
 
-import io.nyala.engine.column.ColumnStore;
 import io.nyala.engine.column.DecodedColumn;
 import io.nyala.engine.operator.aggregate.Accumulator;
 import io.nyala.spi.plan.WindowCall;
-import io.nyala.spi.type.PhysicalKind;
 import io.nyala.spi.vector.DictionaryVector;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.Vector;
@@ -12,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class FrameAggregation {
   private static final int FANOUT = 16;
-  private static final int STATES_AT_A_TIME = 1024;
 
   private final SortedRows rows;
   private final WindowCall call;
@@ -177,68 +173,13 @@ final class FrameAggregation {
       FrameBounds frame, int from, int to, PartialResultsOutsideMemory outsideMemory) {
     List<DecodedColumn[]> levels = buildTreeLevels();
     long heldBytes = callerHeldBytes + levels.stream().mapToLong(PartialResultBuilder::bytes).sum();
-    DecodedColumn[] all = decodeArguments(0, rows.size());
-    heldBytes += PartialResultBuilder.bytes(all);
-    if (call.type().isNested() || call.type().physical() == PhysicalKind.BYTES) {
-      // Such a result can be as large as its state, and is only built when it is needed.
-      Accumulator states =
-          mergeFrames(frame, from, to, outsideMemory, new Tree(all, levels, heldBytes));
-      return new StateResult(states, from);
-    }
-    // A state can be far larger than its result, as for percentile, so few states exist at a time.
-    ColumnStore results = ColumnStore.create(call.type());
-    for (int first = from; first < to; first += STATES_AT_A_TIME) {
-      int count = Math.min(STATES_AT_A_TIME, to - first);
-      Tree tree = new Tree(all, levels, heldBytes + results.heapBytes());
-      Accumulator states = mergeFrames(frame, first, first + count, outsideMemory, tree);
-      results.append(DecodedColumn.of(states.finalResults(0, count)), null, count);
-    }
-    return new StoredResult(results, from);
-  }
-
-  /**
-   * @param arguments level 0
-   * @param heldBytes the bytes to keep reserved, including those of the tree
-   */
-  @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  private record Tree(DecodedColumn[] arguments, List<DecodedColumn[]> levels, long heldBytes) {}
-
-  private record StateResult(Accumulator states, int firstPosition) implements WindowResult {
-    @Override
-    public Vector values(int from, int count) {
-      return states.finalResults(from - firstPosition, count);
-    }
-
-    @Override
-    public long bytes() {
-      return states.heapBytes();
-    }
-  }
-
-  private record StoredResult(ColumnStore results, int firstPosition) implements WindowResult {
-    @Override
-    public Vector values(int from, int count) {
-      int first = from - firstPosition;
-      return results.gather(IntStream.range(first, first + count).toArray(), count);
-    }
-
-    @Override
-    public long bytes() {
-      return results.heapBytes();
-    }
-  }
-
-  /** Returns the states of the frames of some positions. Group 0 belongs to {@code from}. */
-  private Accumulator mergeFrames(
-      FrameBounds frame, int from, int to, PartialResultsOutsideMemory outsideMemory, Tree tree) {
-    List<DecodedColumn[]> levels = tree.levels();
-    long heldBytes = tree.heldBytes();
-    int size = to - from;
     Accumulator result = partialResultBuilder.newAccumulator();
-    partialResultBuilder.reserveTotalBytes(
-        heldBytes + result.growthBytes(tree.arguments(), size, 0));
+    int size = rows.size();
+    DecodedColumn[] all = decodeArguments(0, size);
+    heldBytes += PartialResultBuilder.bytes(all);
+    partialResultBuilder.reserveTotalBytes(heldBytes + result.growthBytes(all, size, 0));
     result.ensureGroupCount(size);
-    mergeIntoGroups(result, 0, size, outsideMemory.droppedRowsState(), heldBytes);
+    mergeIntoPositions(result, from, to, outsideMemory.droppedRowsState(), heldBytes);
     PendingMerges pendingMerges = new PendingMerges();
     for (int i = from; i < to; i++) {
       int start = frame.start()[i];
@@ -248,8 +189,8 @@ final class FrameAggregation {
         boolean isTopLevel = level == levels.size();
         int stopLeft = isTopLevel ? end : Math.min(end, roundUpToFanout(start));
         int stopRight = isTopLevel ? end : Math.max(stopLeft, end - end % FANOUT);
-        pendingMerges.add(level, i - from, start, stopLeft);
-        pendingMerges.add(level, i - from, stopRight, end);
+        pendingMerges.add(level, i, start, stopLeft);
+        pendingMerges.add(level, i, stopRight, end);
         start = stopLeft / FANOUT + (stopLeft % FANOUT == 0 ? 0 : 1);
         end = stopRight / FANOUT;
         level = isTopLevel ? level : level + 1;
@@ -258,23 +199,33 @@ final class FrameAggregation {
         }
       }
       if (pendingMerges.isFull() || i == to - 1) {
-        pendingMerges.flush(result, tree.arguments(), levels, heldBytes, size);
+        pendingMerges.flush(result, all, levels, heldBytes, size);
       }
     }
-    mergeIntoGroups(
+    mergeIntoPositions(
         result,
-        Math.max(0, outsideMemory.firstPositionWithSpilledRows() - from),
-        size,
+        Math.max(from, outsideMemory.firstPositionWithSpilledRows()),
+        to,
         outsideMemory.spilledRowsState(),
         heldBytes);
-    return result;
+    return new WindowResult() {
+      @Override
+      public Vector values(int from, int count) {
+        return result.finalResults(from, count);
+      }
+
+      @Override
+      public long bytes() {
+        return result.heapBytes();
+      }
+    };
   }
 
   /**
-   * Merges the partial result {@code state}, unless it is null, into each group from {@code from}
-   * (inclusive) to {@code to} (exclusive).
+   * Merges the partial result {@code state}, unless it is null, into the result of each position
+   * from {@code from} (inclusive) to {@code to} (exclusive).
    */
-  private void mergeIntoGroups(
+  private void mergeIntoPositions(
       Accumulator result, int from, int to, DecodedColumn @Nullable [] state, long heldBytes) {
     if (state == null) {
       return;
@@ -284,7 +235,8 @@ final class FrameAggregation {
       int count = Math.min(PartialResultBuilder.ROWS_PER_BATCH, to - next);
       int[] groups = new int[count];
       Arrays.setAll(groups, i -> first + i);
-      partialResultBuilder.merge(result, groups, count, to, state, new int[count], heldBytes);
+      partialResultBuilder.merge(
+          result, groups, count, rows.size(), state, new int[count], heldBytes);
     }
   }
 
