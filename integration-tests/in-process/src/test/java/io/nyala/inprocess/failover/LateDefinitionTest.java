@@ -95,7 +95,7 @@ final class LateDefinitionTest {
   void aDropDuringTheTransferOfConstraintsLeavesNoDoubt() {
     assumeFalse(IS_REAL, "needs a hook in the metastore");
     String name = newName();
-    run("create table " + name + " (n int check (n > 0))");
+    run("create table " + name + " (n int constraint positive check (n > 0))");
     Runnable drop =
         () -> {
           try {
@@ -105,7 +105,9 @@ final class LateDefinitionTest {
           }
           throw new IllegalStateException("Hive fails on the constraint of a missing table");
         };
-    server.metastore().beforeCall("add_check_constraint", drop);
+    server
+        .metastore()
+        .beforeCall(ALTER, () -> server.metastore().beforeCall("add_check_constraint", drop));
     assertThatThrownBy(() -> run("comment on column " + name + ".n is 'late'"))
         .hasMessageContaining("Table not found");
     run("create table " + name + " (n int)");

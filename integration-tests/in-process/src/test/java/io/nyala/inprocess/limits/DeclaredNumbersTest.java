@@ -9,6 +9,7 @@ import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.spi.plan.Distribution;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +119,8 @@ final class DeclaredNumbersTest {
             .noDefault()
             .endRecord();
     try (DataFileWriter<Object> writer = new DataFileWriter<>(new GenericDatumWriter<>())) {
-      writer.create(schema, server.location("t").resolve("000000_0").toFile());
+      writer.create(
+          schema, Files.createDirectories(server.location("t")).resolve("000000_0").toFile());
       writer.appendEncoded(ByteBuffer.allocate(1));
     }
     assertThat(admin.ask("select f from t").error()).contains("declares a fixed type");
