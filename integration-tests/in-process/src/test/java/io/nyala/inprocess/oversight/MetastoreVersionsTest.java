@@ -580,16 +580,19 @@ final class MetastoreVersionsTest {
     }
     run("create table shop.raced (id int) stored by iceberg");
     String insert = "insert into shop.raced values (1)";
-    try (var second = LocalServer.withSettings(directory.resolve("second"), connectionSettings())) {
+    // At its start, a coordinator releases all locks that have its name.
+    Map<String, String> settings = new HashMap<>(connectionSettings());
+    settings.put("local.server.name", "second");
+    try (var second = LocalServer.withSettings(directory.resolve("second"), settings)) {
       var client = second.client(TestAccessControl.ADMIN, new TestAccessControl());
       var errors =
           CompletableFuture.supplyAsync(
-              () -> IntStream.range(0, 4).mapToObj(i -> client.ask(insert).error()).toList());
-      run((insert + "\n").repeat(4));
+              () -> IntStream.range(0, 12).mapToObj(i -> client.ask(insert).error()).toList());
+      run((insert + "\n").repeat(12));
       assertThat(errors.join()).containsOnly("");
     }
     catalog.invalidateAll();
-    run("select count(*), sum(id) from shop.raced => [[8, 8]]");
+    run("select count(*), sum(id) from shop.raced => [[24, 24]]");
   }
 
   @Test
