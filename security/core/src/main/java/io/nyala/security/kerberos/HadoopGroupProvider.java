@@ -3,10 +3,12 @@ package io.nyala.security.kerberos;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.hadoop.conf.Configuration;
@@ -37,9 +39,17 @@ public final class HadoopGroupProvider implements GroupProvider {
   private final List<Source> sources = new ArrayList<>();
   private final boolean combinesSources;
   private final boolean hidesFailures;
-  private final LostGroups lostGroups = new LostGroups(InstantSource.system());
+  private final LostGroups lostGroups;
 
   public HadoopGroupProvider(Configuration configuration) {
+    this(configuration, Optional.empty());
+  }
+
+  /**
+   * @param directory keeps the groups of each user across restarts
+   */
+  HadoopGroupProvider(Configuration configuration, Optional<Path> directory) {
+    this.lostGroups = new LostGroups(InstantSource.system(), directory);
     Configuration shortCacheConfiguration = new Configuration(configuration);
     HadoopDefaults.setUnlessConfigured(shortCacheConfiguration, CACHE_SECONDS_KEY, CACHE_SECONDS);
     String[] providers = configuration.getTrimmedStrings(MAPPING_KEY + ".providers");

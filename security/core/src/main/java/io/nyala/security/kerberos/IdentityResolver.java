@@ -8,7 +8,9 @@ import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
+import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -60,7 +62,10 @@ public final class IdentityResolver {
       SiteConfiguration configuration, org.apache.hadoop.conf.Configuration hadoopConfiguration) {
     String provider = configuration.get(SecurityKeys.GROUP_PROVIDER);
     return switch (provider) {
-      case "hadoop" -> new HadoopGroupProvider(hadoopConfiguration);
+      case "hadoop" ->
+          new HadoopGroupProvider(
+              hadoopConfiguration,
+              Optional.of(Path.of(configuration.get(SecurityKeys.WORK_DIR), "groups")));
       case "static" ->
           StaticGroupProvider.parse(configuration.get(SecurityKeys.GROUP_STATIC_MAPPING));
       default ->

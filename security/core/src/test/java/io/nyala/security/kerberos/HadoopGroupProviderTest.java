@@ -3,6 +3,7 @@ package io.nyala.security.kerberos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.spi.security.Sha256;
 import io.nyala.spi.security.UserIdentity;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,9 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -67,7 +70,8 @@ class HadoopGroupProviderTest {
   @Test
   void aLossIsRememberedForAnHourAfterItIsNoticed() {
     AtomicLong minutes = new AtomicLong();
-    LostGroups lost = new LostGroups(() -> Instant.ofEpochSecond(60 * minutes.get()));
+    LostGroups lost =
+        new LostGroups(() -> Instant.ofEpochSecond(60 * minutes.get()), Optional.empty());
     lost.record("alice", Set.of("staff", "masked"));
     lost.record("alice", Set.of());
     minutes.set(1_000);
@@ -145,5 +149,20 @@ class HadoopGroupProviderTest {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
     return groups.groupsOf("alice");
+  }
+
+  @Test
+  void aRestartForgetsNeitherGroupsNorLosses(@TempDir Path directory) throws Exception {
+    Files.writeString(
+        directory.resolve(Sha256.hex("alice") + ".json"),
+        "{\"groups\":[\"staff\",\"masked\"],\"lossTimes\":{\"denied\":0}}");
+    Map<Integer, Set<String>> lostByMinute =
+        new TreeMap<>(Map.of(10, Set.of("denied", "masked"), 69, Set.of("masked"), 70, Set.of()));
+    lostByMinute.forEach((minute, expected) -> {
+      LostGroups restarted =
+          new LostGroups(() -> Instant.ofEpochSecond(60L * minute), Optional.of(directory));
+      restarted.record("alice", Set.of("staff"));
+      assertThat(restarted.of("alice")).isEqualTo(expected);
+    });
   }
 }

@@ -21,11 +21,10 @@ import io.nyala.security.authentication.LdapDirectory;
 import io.nyala.security.authentication.LdapKeys;
 import io.nyala.security.authentication.SessionCookieSigner;
 import io.nyala.security.kerberos.GroupProvider;
-import io.nyala.security.kerberos.HadoopGroupProvider;
+import io.nyala.security.kerberos.IdentityResolver;
 import io.nyala.security.kerberos.KerberosLogin;
 import io.nyala.security.kerberos.PrincipalMapping;
 import io.nyala.security.kerberos.SpnegoAcceptor;
-import io.nyala.security.kerberos.StaticGroupProvider;
 import io.nyala.security.ranger.PolicyBackups;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.error.ErrorCode;
@@ -282,9 +281,8 @@ public final class PolicyAdminServer implements AutoCloseable {
   }
 
   private static GroupProvider createGroupProvider(SiteConfiguration configuration) {
-    return configuration.get(SecurityKeys.GROUP_PROVIDER).equals("static")
-        ? StaticGroupProvider.parse(configuration.get(SecurityKeys.GROUP_STATIC_MAPPING))
-        : new HadoopGroupProvider(new org.apache.hadoop.conf.Configuration());
+    return IdentityResolver.createGroupProvider(
+        configuration, new org.apache.hadoop.conf.Configuration());
   }
 
   private static Set<String> coordinatorPrincipals(SiteConfiguration configuration) {
