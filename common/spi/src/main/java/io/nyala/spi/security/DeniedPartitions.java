@@ -41,12 +41,30 @@ public final class DeniedPartitions {
       AccessControl policies, AccessContext user, TableSnapshot table, IcebergLayout layout) {
     List<Column> sources =
         table.columns().stream()
-            .filter(
-                column ->
-                    layout.partitioning().stream()
-                        .anyMatch(field -> (field.column() + ".").startsWith(column.name() + ".")))
+            .filter(column ->
+                layout.partitioning().stream()
+                    .anyMatch(field -> (field.column() + ".").startsWith(column.name() + ".")))
             .toList();
     refuseIf(key -> !policies.isAllowed(user, key), sources, policies, user, table);
+  }
+
+  /** Checks a write whose outcome tells whether a partition exists. */
+  public static void requireTestable(
+      AccessControl policies, AccessContext user, TableSnapshot table) {
+    if (!table.partitionColumns().stream()
+        .allMatch(key -> policies.isAllowed(user, selectOf(table, key)))) {
+      throw HiveErrors.accessDenied(
+          user.identity().user(),
+          "may not learn which partitions ["
+              + table.name()
+              + "] has. Remove IF NOT EXISTS, or ask for SELECT on the partition columns");
+    }
+  }
+
+  private static AccessRequest selectOf(TableSnapshot table, Column column) {
+    return new AccessRequest(
+        AccessAction.SELECT,
+        new ColumnObject(table.name().database(), table.name().table(), column.name()));
   }
 
   private static void refuseIf(
@@ -55,11 +73,7 @@ public final class DeniedPartitions {
       AccessControl policies,
       AccessContext user,
       TableSnapshot table) {
-    Function<Column, AccessRequest> select =
-        column ->
-            new AccessRequest(
-                AccessAction.SELECT,
-                new ColumnObject(table.name().database(), table.name().table(), column.name()));
+    Function<Column, AccessRequest> select = column -> selectOf(table, column);
     if (keys.stream().map(select).anyMatch(isHidden)
         && table.allColumns().stream()
             .map(select)

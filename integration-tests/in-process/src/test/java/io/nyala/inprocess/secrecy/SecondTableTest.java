@@ -79,6 +79,32 @@ final class SecondTableTest {
     lab.run("admin", "refresh hr." + name);
   }
 
+  @Test
+  void aUserWithoutSelectCannotConfirmAPartitionValue() {
+    lab.run(
+        "admin",
+        "create table vault.patients (id int) partitioned by (name string)",
+        "insert into vault.patients values (1, 'ann')",
+        "grant alter, drop, update on table vault.patients to user wes");
+    for (String sql :
+        List.of(
+            "alter table vault.patients add partition (name = '%s')",
+            "alter table vault.patients partition (name = '%s') rename to partition (name = 'x')",
+            "alter table vault.patients partition (name = '%s') set fileformat orc",
+            "alter table vault.patients touch partition (name = '%s')",
+            "insert overwrite table vault.patients partition (name = '%s') if not exists select 1")) {
+      assertThat(lab.ask("wes", sql.formatted("ann")).error())
+          .as(sql)
+          .contains("Permission denied")
+          .isEqualTo(lab.ask("wes", sql.formatted("bob")).error());
+    }
+    lab.run(
+        "wes",
+        "truncate table vault.patients partition (name = 'bob')",
+        "alter table vault.patients drop partition (name = 'bob')",
+        "alter table vault.patients add if not exists partition (name = 'ann') partition (name = 'bob')");
+  }
+
   private static void assertRefused(String user, String sql, String reason) {
     assertThat(lab.ask(user, sql).error())
         .as(sql)

@@ -57,15 +57,14 @@ final class InsertAnalyzer {
   InsertAnalyzer(AnalysisContext analysisContext) {
     this.analysisContext = analysisContext;
     this.partitionValueEvaluator =
-        new PartitionValueEvaluator(
-            value ->
-                analysisContext
-                        .plannerContext()
-                        .parameterTypes()
-                        .filter(types -> types.isMarker(value))
-                        .isPresent()
-                    ? new SqlExpression.NullLiteral(value.location())
-                    : PartitionValueAnalyzer.evaluate(analysisContext, value));
+        new PartitionValueEvaluator(value ->
+            analysisContext
+                    .plannerContext()
+                    .parameterTypes()
+                    .filter(types -> types.isMarker(value))
+                    .isPresent()
+                ? new SqlExpression.NullLiteral(value.location())
+                : PartitionValueAnalyzer.evaluate(analysisContext, value));
     this.constraintAnalyzer = new ConstraintAnalyzer(analysisContext);
   }
 
@@ -183,6 +182,9 @@ final class InsertAnalyzer {
     if (insert.overwrite()) {
       PlannerContext context = analysisContext.plannerContext();
       DeniedPartitions.requireRemovable(context.accessControl(), context.accessContext(), table);
+      if (insert.ifNotExists()) {
+        DeniedPartitions.requireTestable(context.accessControl(), context.accessContext(), table);
+      }
     }
 
     analysisContext.plannerContext().catalog().requireWritable(table);

@@ -65,29 +65,29 @@ record TruncateStatement(Catalog catalog, TableFormats formats, StorageLimits st
     if (table.isPartitioned()
         && statement.partition().stream().filter(key -> key.value().isPresent()).count()
             == table.partitionColumns().size()
-        && context.snapshot().partitionIds(table).stream().noneMatch(isSelected)) {
+        && context.snapshot().partitionIds(table).stream().noneMatch(isSelected)
+        && context.maySeePartitionNames(table)) {
       throw PartitionSpecs.partitionNotFoundError(statement.partition());
     }
-    return CatalogStatementFactory.cancellableAction(
-        cancellation -> {
-          QuerySnapshot currentSnapshot =
-              catalog.openSnapshot(TemporaryNames.INTERNAL, context.hdfsUser(table.name()));
-          WriteTarget target =
-              new WriteTarget(table, context.access().queryId(), WriteTarget.Mode.OVERWRITE);
-          try (TableWrite write =
-              formats.of(table).writes().begin(List.of(target), currentSnapshot, cancellation)) {
-            // The write has locked the table. The partitions are listed only now, to include
-            // those that other writes added while this statement waited for the lock.
-            write.truncate(
-                currentSnapshot.partitionIds(table).stream()
-                    .filter(isSelected)
-                    .map(PartitionId::name)
-                    .toList());
-            write.logLines().forEach(scope.listener()::log);
-          } finally {
-            currentSnapshot.endReadTransaction();
-            storageLimits.afterRemoval(context.session(), table.name()).run();
-          }
-        });
+    return CatalogStatementFactory.cancellableAction(cancellation -> {
+      QuerySnapshot currentSnapshot =
+          catalog.openSnapshot(TemporaryNames.INTERNAL, context.hdfsUser(table.name()));
+      WriteTarget target =
+          new WriteTarget(table, context.access().queryId(), WriteTarget.Mode.OVERWRITE);
+      try (TableWrite write =
+          formats.of(table).writes().begin(List.of(target), currentSnapshot, cancellation)) {
+        // The write has locked the table. The partitions are listed only now, to include
+        // those that other writes added while this statement waited for the lock.
+        write.truncate(
+            currentSnapshot.partitionIds(table).stream()
+                .filter(isSelected)
+                .map(PartitionId::name)
+                .toList());
+        write.logLines().forEach(scope.listener()::log);
+      } finally {
+        currentSnapshot.endReadTransaction();
+        storageLimits.afterRemoval(context.session(), table.name()).run();
+      }
+    });
   }
 }

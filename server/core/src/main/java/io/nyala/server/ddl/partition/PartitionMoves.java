@@ -269,6 +269,7 @@ public record PartitionMoves(
           ErrorCode.NOT_SUPPORTED,
           "EXCHANGE PARTITION is not supported for temporary tables. Copy the rows with INSERT");
     }
+    PartitionSpecs.requireVisible(context, target);
     Map<String, String> values = leadingPartitionValues(source, exchange.partition());
     Predicate<PartitionId> isExchanged = PartitionSpecs.specFilter(source, exchange.partition());
     if (context.snapshot().partitionIds(source).stream().noneMatch(isExchanged)) {

@@ -81,13 +81,10 @@ public final class PartitionSpecs {
     requirePartitionedForSpec(table, keys);
     boolean hasAllValues =
         table.partitionColumns().stream()
-            .allMatch(
-                column ->
-                    keys.stream()
-                        .anyMatch(
-                            key ->
-                                key.column().name().equals(column.name())
-                                    && key.value().isPresent()));
+            .allMatch(column ->
+                keys.stream()
+                    .anyMatch(key ->
+                        key.column().name().equals(column.name()) && key.value().isPresent()));
     if (!hasAllValues) {
       throw partitionNotFoundError(keys);
     }
@@ -100,7 +97,15 @@ public final class PartitionSpecs {
       StatementContext context, TableSnapshot table, List<PartitionKey> keys) {
     requirePartitionedForSpec(table, keys);
     fullSpecValues(table, keys);
+    requireVisible(context, table);
     return context.snapshot().partitionsWhere(table, specFilter(table, keys)).stream().findFirst();
+  }
+
+  /** The error for a missing partition would confirm a guess of its hidden values. */
+  static void requireVisible(StatementContext context, TableSnapshot table) {
+    if (!context.maySeePartitionNames(table)) {
+      context.requirePartitionNameAccess(table);
+    }
   }
 
   private static void requirePartitionedForSpec(TableSnapshot table, List<PartitionKey> keys) {
@@ -120,6 +125,9 @@ public final class PartitionSpecs {
   public static List<PartitionSnapshot> requireMatchingPartitions(
       StatementContext context, TableSnapshot table, List<PartitionKey> keys) {
     requirePartitionedForSpec(table, keys);
+    if (!keys.isEmpty()) {
+      requireVisible(context, table);
+    }
     List<PartitionSnapshot> found =
         context.snapshot().partitionsWhere(table, specFilter(table, keys));
     if (found.isEmpty()) {
@@ -171,12 +179,11 @@ public final class PartitionSpecs {
         + String.join(
             ", ",
             keys.stream()
-                .map(
-                    key ->
-                        key.isCondition()
-                            ? "condition"
-                            : key.column().name()
-                                + key.value().map(v -> "=" + constantText(v)).orElse(""))
+                .map(key ->
+                    key.isCondition()
+                        ? "condition"
+                        : key.column().name()
+                            + key.value().map(v -> "=" + constantText(v)).orElse(""))
                 .toList())
         + "}";
   }
@@ -247,9 +254,8 @@ public final class PartitionSpecs {
       requireComparable(condition);
       Literal expected = toLiteral(table.partitionColumns().get(index), condition.value());
       predicate =
-          predicate.and(
-              partition ->
-                  satisfies(partition.values().get(index), condition.operator(), expected));
+          predicate.and(partition ->
+              satisfies(partition.values().get(index), condition.operator(), expected));
       if (isImpala && !condition.operator().equals("=")) {
         predicate =
             predicate.and(

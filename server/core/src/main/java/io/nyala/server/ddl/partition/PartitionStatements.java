@@ -148,6 +148,14 @@ public final class PartitionStatements {
 
   private CompiledStatement compileAddPartitions(
       StatementContext context, TableSnapshot table, AddPartitions statement) {
+    // The error for an existing partition would confirm a guess of its hidden values.
+    if (!statement.ifNotExists() && !context.maySeePartitionNames(table)) {
+      throw HiveErrors.accessDenied(
+          context.user(),
+          "may not learn which partitions ["
+              + table.name()
+              + "] has. Write ADD IF NOT EXISTS PARTITION, or ask for SELECT on the partition columns");
+    }
     List<CatalogEditor.NewPartition> added = new ArrayList<>();
     List<Map<String, Set<String>>> missingTagsPerLocation = new ArrayList<>();
     for (PartitionDefinition definition : statement.partitions()) {
@@ -262,7 +270,9 @@ public final class PartitionStatements {
               .filter(clauseFilter)
               .map(PartitionId::name)
               .toList();
-      if (matched.isEmpty() && DdlErrors.failsForMissing(context, statement.ifExists())) {
+      if (matched.isEmpty()
+          && DdlErrors.failsForMissing(context, statement.ifExists())
+          && context.maySeePartitionNames(table)) {
         throw HiveErrors.semanticError(
             ErrorCode.INVALID_PARTITION,
             "Partition not found in " + table.name() + ". Check the values, or add IF EXISTS");
