@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -30,6 +31,28 @@ record AuditEventFormat(String service, String host, StatementRecording statemen
   private static final int HIVE_SERVICE_DEFINITION_ID = 3;
 
   private static final int MAX_TEXT_LENGTH = 16 << 10;
+
+  /** Solr keeps 10,000 characters of a resource. */
+  private static final int MAX_RESOURCE_LENGTH = 10_000;
+
+  /** Divides the columns of a record among several records, so that no column is cut off. */
+  static List<AuditRecord> split(AuditRecord entry) {
+    List<String> columns = entry.access().columns();
+    List<AuditRecord> parts = new ArrayList<>();
+    int start = 0;
+    int length = entry.access().resource().length();
+    for (int i = 0; i < columns.size(); i++) {
+      int added = 1 + columns.get(i).length();
+      if (i > start && length + added > MAX_RESOURCE_LENGTH) {
+        parts.add(entry.withColumns(columns.subList(start, i)));
+        start = i;
+        length = entry.access().resource().length();
+      }
+      length += added;
+    }
+    parts.add(start == 0 ? entry : entry.withColumns(columns.subList(start, columns.size())));
+    return parts;
+  }
 
   void write(JsonGenerator json, AuditRecord entry, String id, long sequenceNumber)
       throws IOException {

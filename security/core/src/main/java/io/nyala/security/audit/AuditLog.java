@@ -18,4 +18,10 @@ public interface AuditLog {
     record(entry);
     return true;
   }
+
+  /**
+   * Blocks until the accepted records would outlast the end of this process. If this method throws,
+   * the caller must deny the access.
+   */
+  default void awaitWritten() {}
 }

@@ -37,6 +37,18 @@ public record AuditRecord(
     }
   }
 
+  AuditRecord withColumns(List<String> columns) {
+    Access changed =
+        new Access(
+            access.action(),
+            access.resource(),
+            access.resourceType(),
+            columns,
+            access.policyDatabases());
+    return new AuditRecord(
+        timeMillis, requester, changed, outcome, restrictions, statement, eventCount);
+  }
+
   /**
    * The origin of a request.
    *

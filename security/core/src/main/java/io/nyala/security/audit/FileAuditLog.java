@@ -24,6 +24,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -62,6 +63,9 @@ public final class FileAuditLog implements AuditLog, AutoCloseable {
   /** Time limit for writing the last records. The limit is reached only if a write hangs. */
   private static final long CLOSE_TIMEOUT_MILLIS = 30_000;
 
+  /** How long {@link #awaitWritten} waits for a slow disk if a full queue denies access. */
+  private static final int MAX_WAIT_SECONDS = 10;
+
   private static final JsonFactory JSON = new JsonFactory();
 
   private final BlockingQueue<QueueItem> queue;
@@ -80,6 +84,9 @@ public final class FileAuditLog implements AuditLog, AutoCloseable {
 
   private final Path directory;
   private long sequenceNumber;
+
+  /** Counts the records that are queued or being written. */
+  private final AtomicInteger unwritten = new AtomicInteger();
 
   /**
    * Decides whether an old file may be deleted. Until {@link #restrictDeletionTo} is called, every
@@ -231,8 +238,32 @@ public final class FileAuditLog implements AuditLog, AutoCloseable {
     }
   }
 
+  /** Returns at once if the writer has caught up, as it usually does while a query is planned. */
+  @Override
+  public void awaitWritten() {
+    for (int seconds = 1; unwritten.get() > 0 && !flush(Duration.ofSeconds(1)); seconds++) {
+      if (isWriteFailing
+          || closed
+          || Thread.currentThread().isInterrupted()
+          || (whenQueueFull == WhenQueueFull.DENY && seconds >= MAX_WAIT_SECONDS)) {
+        throw auditUnavailableError(
+            "The audit log cannot be written now, so access is denied. Retry later.");
+      }
+    }
+  }
+
   @Override
   public void record(AuditRecord record) {
+    unwritten.incrementAndGet();
+    try {
+      enqueue(record);
+    } catch (RuntimeException e) {
+      unwritten.decrementAndGet();
+      throw e;
+    }
+  }
+
+  private void enqueue(AuditRecord record) {
     QueueItem entry = new QueueItem(record, null);
     if (isWriteFailing) {
       throw auditUnavailableError("The audit log cannot be written, so all access is denied.");
@@ -255,7 +286,12 @@ public final class FileAuditLog implements AuditLog, AutoCloseable {
 
   @Override
   public boolean offer(AuditRecord entry) {
-    return !isWriteFailing && !closed && queue.offer(new QueueItem(entry, null));
+    unwritten.incrementAndGet();
+    boolean isAccepted = !isWriteFailing && !closed && queue.offer(new QueueItem(entry, null));
+    if (!isAccepted) {
+      unwritten.decrementAndGet();
+    }
+    return isAccepted;
   }
 
   private void enqueueBlocking(QueueItem entry) {
@@ -319,6 +355,8 @@ public final class FileAuditLog implements AuditLog, AutoCloseable {
     for (QueueItem item : batch) {
       if (item.flushLatch() != null) {
         item.flushLatch().countDown();
+      } else {
+        unwritten.decrementAndGet();
       }
     }
   }
@@ -384,12 +422,14 @@ public final class FileAuditLog implements AuditLog, AutoCloseable {
       if (item.entry() == null) {
         continue;
       }
-      try (JsonGenerator json = JSON.createGenerator(bytes)) {
-        json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
-        String id = idPrefix + "-" + Long.toString(++sequenceNumber, Character.MAX_RADIX);
-        eventFormat.write(json, item.entry(), id, sequenceNumber);
+      for (AuditRecord part : AuditEventFormat.split(item.entry())) {
+        try (JsonGenerator json = JSON.createGenerator(bytes)) {
+          json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+          String id = idPrefix + "-" + Long.toString(++sequenceNumber, Character.MAX_RADIX);
+          eventFormat.write(json, part, id, sequenceNumber);
+        }
+        bytes.write('\n');
       }
-      bytes.write('\n');
     }
     return bytes.toByteArray();
   }

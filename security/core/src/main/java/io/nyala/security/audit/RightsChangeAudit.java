@@ -66,5 +66,6 @@ public record RightsChangeAudit(AuditLog log, InstantSource clock) {
             AuditRecord.Restrictions.NONE,
             context.statement(),
             1));
+    log.awaitWritten();
   }
 }

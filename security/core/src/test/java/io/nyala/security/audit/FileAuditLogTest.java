@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.ranger.audit.model.AuthzAuditEvent;
 import org.apache.ranger.audit.provider.MiscUtil;
@@ -46,6 +47,24 @@ class FileAuditLogTest {
     assertThat(last.get("resource").asText()).isEqualTo("db/t");
     assertThat(last.get("columns")).hasSize(2);
     assertThat(Files.getPosixFilePermissions(file)).hasSize(2);
+  }
+
+  @Test
+  void aWideTableHasAllItsColumnsInTheFileBeforeTheLogCloses() throws Exception {
+    List<String> columns = IntStream.range(0, 3_000).mapToObj(i -> "a_long_column_" + i).toList();
+    try (FileAuditLog audit = file(1 << 20, 4, FileAuditLog.WhenQueueFull.BLOCK)) {
+      audit.record(entry(1).withColumns(columns));
+      audit.awaitWritten();
+      List<JsonNode> records =
+          TestAudit.archive(directory).findNewest(Instant.EPOCH, entry -> true, 99);
+      assertThat(
+              records.stream()
+                  .flatMap(entry -> entry.get("columns").valueStream())
+                  .map(JsonNode::asText)
+                  .sorted())
+          .containsExactlyElementsOf(columns.stream().sorted().toList());
+      assertThat(records).extracting(entry -> entry.get("id")).doesNotHaveDuplicates();
+    }
   }
 
   @Test
@@ -216,17 +235,16 @@ class FileAuditLogTest {
       try (FileAuditLog audit =
           new FileAuditLog(ownDirectory, 1 << 20, 3, 2048, FileAuditLog.WhenQueueFull.BLOCK)) {
         caller =
-            new Thread(
-                () -> {
-                  try {
-                    while (true) {
-                      audit.record(entry(taken.get()));
-                      taken.incrementAndGet();
-                    }
-                  } catch (NyalaException closed) {
-                    // that is the end
-                  }
-                });
+            new Thread(() -> {
+              try {
+                while (true) {
+                  audit.record(entry(taken.get()));
+                  taken.incrementAndGet();
+                }
+              } catch (NyalaException closed) {
+                // that is the end
+              }
+            });
         caller.start();
         while (taken.get() == 0) {
           Thread.onSpinWait();

@@ -24,8 +24,8 @@ import org.apache.hadoop.fs.Path;
  * policy server. If the coordinators' logs are in HDFS, the policy admin copies its own log there
  * too. The copied records appear in the table {@code sys.audit}.
  *
- * <p>The copies also preserve old records. Only a limited number of local log files is kept, so
- * without the copies an attacker could flood the log to get old records deleted.
+ * <p>A local file is deleted only after it has been copied. Otherwise an attacker could flood the
+ * log to get old records deleted.
  */
 final class ClusterAudit implements AutoCloseable {
   /**
@@ -81,6 +81,7 @@ final class ClusterAudit implements AutoCloseable {
           java.nio.file.Path.of(configuration.get(SecurityKeys.KERBEROS_KEYTAB)));
     }
     FileAuditLog localLog = FileAuditLog.open(configuration);
+    localLog.restrictDeletionTo(file -> false);
     directories.add(new Path(localLog.directory().toUri()));
     Optional<HdfsAuditCopier> copier =
         hdfsDirectories.isEmpty()

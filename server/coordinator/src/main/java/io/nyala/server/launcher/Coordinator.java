@@ -409,6 +409,7 @@ public final class Coordinator implements AutoCloseable {
                 pools.pools(),
                 ledger.costs(),
                 clock));
+    operations.awaitAuditWith(policies.audit()::awaitWritten);
     ServerMetrics metrics = monitoring.registerObservers(operations.observers());
     operations.observers().add(history::watch);
     ledger.costs().addListener(metrics::addCost);

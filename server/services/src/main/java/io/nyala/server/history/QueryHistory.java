@@ -143,6 +143,7 @@ public final class QueryHistory {
             reader.statement(),
             1);
     viewers.audit().record(entry);
+    viewers.audit().awaitWritten();
   }
 
   /**

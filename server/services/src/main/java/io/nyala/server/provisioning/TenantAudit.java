@@ -27,6 +27,7 @@ final class TenantAudit {
   /** Records a change before it is made. Throws if the log cannot accept the record. */
   void recordChange(UserIdentity caller, String action, String tenant, String details) {
     log.record(createRecord(caller, action, tenant, Outcome.withoutPolicy(true, details), 1));
+    log.awaitWritten();
   }
 
   void recordRefusal(UserIdentity caller, String action, String tenant, String reason) {

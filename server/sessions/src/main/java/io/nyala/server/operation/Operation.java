@@ -74,6 +74,7 @@ public final class Operation {
   private final CompletableFuture<Void> whenAllowedToCompile = new CompletableFuture<>();
   private final CompletableFuture<Void> whenEndIsReported = new CompletableFuture<>();
   private volatile boolean isDescription;
+  private volatile boolean isHandleUsed;
   private volatile Optional<NyalaException> runFailure = Optional.empty();
 
   /**
@@ -297,6 +298,15 @@ public final class Operation {
 
   void markAsDescription() {
     isDescription = true;
+  }
+
+  /** Returns whether the client has sent the handle, and so has received the first reply. */
+  public boolean isHandleUsed() {
+    return isHandleUsed;
+  }
+
+  void markHandleUsed() {
+    isHandleUsed = true;
   }
 
   /**

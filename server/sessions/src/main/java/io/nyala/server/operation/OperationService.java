@@ -75,6 +75,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   private final StatementScheduler scheduler;
   private final StatementCompilerAndRunner statementRunner;
   private final OperationStopper stopper = new OperationStopper();
+  private volatile Runnable awaitAudit = () -> {};
 
   /**
    * @param resultMemory memory and disk for result rows that clients have not fetched yet
@@ -95,7 +96,8 @@ public final class OperationService implements RunningQueries, AutoCloseable {
             limits.maxEndedPerSession(),
             Runtime.getRuntime().maxMemory() / RETAINED_TEXT_HEAP_DIVISOR);
     this.statementRunner =
-        new StatementCompilerAndRunner(limits, resultMemory, this::isOpen, this::journalAndLogEnd);
+        new StatementCompilerAndRunner(
+            limits, resultMemory, this::isOpen, this::journalAndLogEnd, () -> awaitAudit.run());
     this.compilations = new BackgroundCompilations(limits);
     this.scheduler =
         new StatementScheduler(limits.maxRunningStatements(), limits.maxWaitingStatements(), pools);
@@ -107,6 +109,14 @@ public final class OperationService implements RunningQueries, AutoCloseable {
    */
   public void addTakeoverHandler(OperationTakeover takeover) {
     takeovers.add(takeover);
+  }
+
+  /**
+   * Sets the action that blocks until the audit has written its records. It runs before a
+   * statement's first row or change, so that a killed process leaves no access unrecorded.
+   */
+  public void awaitAuditWith(Runnable action) {
+    awaitAudit = action;
   }
 
   public TakeoverDispatcher takeovers() {
@@ -590,6 +600,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
       throw new NyalaException(ErrorCode.INVALID_HANDLE, "Invalid OperationHandle: " + guid);
     }
     // The client has evidently received the handle, so it will not retry the request.
+    operation.markHandleUsed();
     retriedStatements.remove(operation);
     return operation;
   }
@@ -605,6 +616,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
     if (operation == null || operation.session() != session) {
       throw new NyalaException(ErrorCode.INVALID_HANDLE, "Invalid OperationHandle: " + guid);
     }
+    operation.markHandleUsed();
     return operation;
   }
 

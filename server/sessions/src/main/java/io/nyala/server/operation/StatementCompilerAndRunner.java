@@ -28,12 +28,14 @@ import java.util.function.Predicate;
  *
  * @param isOpen returns whether an operation has not been closed
  * @param onEnded is called after the execution, whatever its outcome
+ * @param awaitAudit see {@link OperationService#awaitAuditWith}
  */
 record StatementCompilerAndRunner(
     OperationLimits limits,
     ResultMemory resultMemory,
     Predicate<Operation> isOpen,
-    Consumer<Operation> onEnded) {
+    Consumer<Operation> onEnded,
+    Runnable awaitAudit) {
 
   /** Compiles the statement of an operation, and creates the buffer for its rows. */
   CompiledStatement compile(
@@ -133,6 +135,9 @@ record StatementCompilerAndRunner(
               + queryId
               + "): "
               + StatementSecrets.hideSecrets(operation.statement()));
+      if (operation.resultSpool().isEmpty()) {
+        awaitAudit.run();
+      }
       long modifiedRows =
           operation
               .session()
@@ -140,6 +145,9 @@ record StatementCompilerAndRunner(
               .runAsCurrentGate(
                   () -> compiled.run(resultConsumer(operation), operation.cancellation()));
       operation.cancellation().check();
+      if (operation.resultSpool().isPresent() && !operation.state().isFetchable()) {
+        awaitAudit.run(); // An empty result is an answer too.
+      }
       operation.session().storeChanges(operation.id().guid());
       operation.setModifiedRows(modifiedRows);
       log.info(
@@ -197,7 +205,7 @@ record StatementCompilerAndRunner(
   }
 
   /** Returns a consumer that fills the operation's result spool. */
-  private static ResultConsumer resultConsumer(Operation operation) {
+  private ResultConsumer resultConsumer(Operation operation) {
     if (operation.resultSpool().isEmpty()) {
       return ResultConsumer.DISCARDING;
     }
@@ -207,6 +215,9 @@ record StatementCompilerAndRunner(
 
       @Override
       public void accept(VectorBatch batch) {
+        if (rowCount.get() == 0) {
+          awaitAudit.run();
+        }
         operation.workload().checkRows(rowCount.addAndGet(batch.size()));
 
         spool.accept(batch);
@@ -227,6 +238,7 @@ record StatementCompilerAndRunner(
 
   /** Buffers the rows of a metadata call, and ends the call. */
   void storeMetadataResult(Operation operation, MetadataService.MetadataResult answer) {
+    awaitAudit.run();
     ResultSpool spool =
         new ResultSpool(
             answer.schema(),

@@ -77,6 +77,18 @@ final class OperationServiceTest {
         operations::closeSessionOperations);
   }
 
+  @Test
+  void noRowIsServedBeforeTheAuditIsWritten() {
+    try (OperationService operations = service((session, queryId, text, listener) -> NUMBERS)) {
+      operations.awaitAuditWith(() -> {
+        throw new NyalaException(ErrorCode.POLICY_UNAVAILABLE, "no audit");
+      });
+      Session session = sessions(operations).open(ALICE, 1);
+      assertThatThrownBy(() -> operations.execute(session, "select n from t", false, Duration.ZERO))
+          .hasMessageContaining("no audit");
+    }
+  }
+
   /** The account of its rows would stay for good. */
   @Test
   void aStatementThatIsClosedWhileItIsCompiledKeepsNoResult() {

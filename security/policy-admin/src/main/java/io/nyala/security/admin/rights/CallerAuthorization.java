@@ -278,6 +278,7 @@ public final class CallerAuthorization {
     } else {
       AuditRecord.Outcome allowed = AuditRecord.Outcome.withoutPolicy(true, allowReason);
       auditLog.record(createAuditRecord(request, user, action, resource, allowed, 1));
+      auditLog.awaitWritten();
     }
   }
 

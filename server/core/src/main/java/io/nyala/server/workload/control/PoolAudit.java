@@ -22,6 +22,7 @@ public record PoolAudit(AuditLog log, InstantSource clock) {
    */
   void recordChange(Requester requester, String reason, String document) {
     log.record(createRecord(requester, "alter", true, reason + ": " + document));
+    log.awaitWritten();
   }
 
   /** Records that a request was refused because its user is not an administrator. */

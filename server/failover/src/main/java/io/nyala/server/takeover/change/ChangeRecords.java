@@ -105,6 +105,10 @@ final class ChangeRecords {
         });
   }
 
+  Optional<TrackedChange> find(UUID guid) {
+    return Optional.ofNullable(trackedStatements.get(guid));
+  }
+
   OwnedRecord recordOf(Session session, UUID guid) {
     String directory = session.canBeTakenOver() ? HandleId.sessionKeyOf(guid) : UNSHARED;
     String operation = HexFormat.of().toHexDigits(guid.getLeastSignificantBits());

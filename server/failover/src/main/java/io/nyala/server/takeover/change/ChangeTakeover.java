@@ -79,6 +79,12 @@ public final class ChangeTakeover implements OperationTakeover {
   private final Map<Session, OptionalLong> firstRequestKeys =
       Collections.synchronizedMap(new WeakHashMap<>());
 
+  private record LastRequest(String digest, UUID operation) {}
+
+  /** The latest request of each session, if it is an asynchronous change without a retry key. */
+  private final Map<Session, LastRequest> lastRequests =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   public ChangeTakeover(
       OperationService operations,
       SqlCompiler compiler,
@@ -117,6 +123,7 @@ public final class ChangeTakeover implements OperationTakeover {
     boolean isFirstAfterMove = session.wasTakenOver() && !firstRequestKeys.containsKey(session);
     boolean mayBeRetry = mayHaveReachedFormerOwner(session, request);
     if (!request.mayHaveSideEffects(session)) {
+      lastRequests.remove(session);
       return Optional.empty();
     }
     HandleId id = operationIdOf(session, request);
@@ -126,6 +133,9 @@ public final class ChangeTakeover implements OperationTakeover {
         change.markUnnumbered();
         if (isFirstAfterMove) {
           requireNoEarlierCopy(session, request);
+        }
+        if (request.async()) {
+          requireNoLostReply(session, new LastRequest(request.digest(), id.guid()));
         }
       }
       synchronized (change) {
@@ -162,6 +172,14 @@ public final class ChangeTakeover implements OperationTakeover {
     return firstRequestKeys.computeIfAbsent(session, first -> key).equals(key) && key.isPresent();
   }
 
+  /** Refuses a request once if the client seems to repeat it because the reply was lost. */
+  private void requireNoLostReply(Session session, LastRequest request) {
+    LastRequest earlier = lastRequests.put(session, request);
+    if (earlier != null && earlier.digest().equals(request.digest())) {
+      changeRecords.find(earlier.operation()).ifPresent(UnnumberedRequests::requireAcknowledged);
+    }
+  }
+
   /**
    * Checks the first request of a session after its move, if the request has no retry key. Ends the
    * statements of equal requests that a former coordinator has received, so that none of them can
@@ -195,15 +213,14 @@ public final class ChangeTakeover implements OperationTakeover {
     owned.awaitOutcomeOfUnrecordedRun(takeoverTimeLimits.lateOutcomeWait());
     return owned
         .takeOver()
-        .map(
-            taken -> {
-              ChangeRun run = new ChangeRun(owned, taken, true, takeoverTimeLimits);
-              if (!endAttemptAndStoreOutcome(session, guid, run)) {
-                NyalaException stopped = UnnumberedRequests.replacedError();
-                run.storeOutcome(Outcome.failure(run.errorForClient(stopped)));
-              }
-              return run.record();
-            });
+        .map(taken -> {
+          ChangeRun run = new ChangeRun(owned, taken, true, takeoverTimeLimits);
+          if (!endAttemptAndStoreOutcome(session, guid, run)) {
+            NyalaException stopped = UnnumberedRequests.replacedError();
+            run.storeOutcome(Outcome.failure(run.errorForClient(stopped)));
+          }
+          return run.record();
+        });
   }
 
   /**

@@ -62,6 +62,13 @@ final class TrackedChange {
         : Optional.of(current);
   }
 
+  /** Returns whether the client may lack the reply to the statement's request. */
+  boolean isUnacknowledged() {
+    return operation == null
+        ? isBusy()
+        : openOperation().filter(open -> !open.isHandleUsed()).isPresent();
+  }
+
   /** Drops the reference to a closed operation, which may hold much memory. */
   synchronized void releaseClosedOperation() {
     if (openOperation().isEmpty()) {

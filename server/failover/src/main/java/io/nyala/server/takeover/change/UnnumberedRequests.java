@@ -2,7 +2,6 @@ package io.nyala.server.takeover.change;
 
 import io.nyala.server.operation.StatementRequest;
 import io.nyala.server.session.Session;
-import io.nyala.server.takeover.change.ChangeRecord.Outcome;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.security.SecureRandom;
@@ -17,6 +16,9 @@ import java.util.UUID;
  * has failed. Nothing distinguishes that copy from a deliberate second run of the same statement.
  * If the first request has taken effect, the second coordinator therefore neither runs the copy nor
  * reports it as done, but returns an error.
+ *
+ * <p>After a broken connection, the copy can reach the same coordinator. A client that has received
+ * the handle of an asynchronous request uses it, so an unused handle reveals that copy.
  */
 final class UnnumberedRequests {
   /**
@@ -58,17 +60,35 @@ final class UnnumberedRequests {
    * @throws NyalaException OUTCOME_UNKNOWN otherwise
    */
   static void requireRepeatIsHarmless(ChangeRecord earlier) {
-    Outcome outcome = earlier.outcome().orElseThrow();
-    boolean isHarmless =
-        outcome
-            .failure()
-            .map(failure -> failure.code() != ErrorCode.OUTCOME_UNKNOWN)
-            .orElse(earlier.progress().steps().isEmpty());
-    if (!isHarmless) {
-      throw new NyalaException(
-          ErrorCode.OUTCOME_UNKNOWN,
-          "This request was not run, because it may be a repeat: the session's former coordinator"
-              + " has received the same statement, which may have taken effect. Check the changed objects before you send the statement again");
+    if (!isRepeatHarmless(earlier)) {
+      throw possibleRepeatError("the session's former coordinator has received the same statement");
     }
+  }
+
+  /** Checks that a request may run directly after an equal request to this coordinator. */
+  static void requireAcknowledged(TrackedChange earlier) {
+    if (earlier.isUnacknowledged()
+        && earlier.latestRun().filter(run -> isRepeatHarmless(run.record())).isEmpty()) {
+      throw possibleRepeatError("the client has not asked for the outcome of the same statement");
+    }
+  }
+
+  private static boolean isRepeatHarmless(ChangeRecord earlier) {
+    return earlier
+        .outcome()
+        .map(outcome ->
+            outcome
+                .failure()
+                .map(failure -> failure.code() != ErrorCode.OUTCOME_UNKNOWN)
+                .orElse(earlier.progress().steps().isEmpty()))
+        .orElse(false);
+  }
+
+  private static NyalaException possibleRepeatError(String cause) {
+    return new NyalaException(
+        ErrorCode.OUTCOME_UNKNOWN,
+        "This request was not run, because it may be a repeat: "
+            + cause
+            + ", which may have taken effect. Check the changed objects before you send the statement again");
   }
 }
