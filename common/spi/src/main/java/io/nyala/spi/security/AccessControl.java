@@ -102,6 +102,13 @@ public interface AccessControl {
     return List.of();
   }
 
+  /**
+   * Returns the result of {@link #grantsNaming}, without a creator, for all tables that have one.
+   */
+  default Map<TableName, List<Long>> grantedTables() {
+    return Map.of();
+  }
+
   /** Returns the ids of the policies that list a database by name, and not through a pattern. */
   default List<Long> policiesNaming(String database) {
     return List.of();

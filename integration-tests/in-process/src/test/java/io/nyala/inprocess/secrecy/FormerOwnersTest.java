@@ -3,6 +3,9 @@ package io.nyala.inprocess.secrecy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.engine.testing.InMemoryRecords;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.storage.metastore.edit.TableEditor;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -23,11 +26,13 @@ final class FormerOwnersTest {
   private static final InMemoryRecords.Connection STORE = RECORDS.connect();
   @TempDir private static Path directory;
   private static SelfServiceLab lab;
+  private static Runnable sweep;
 
   @BeforeAll
   static void start() throws Exception {
     lab = new SelfServiceLab(directory);
-    lab.driver.seenNames().share(STORE, Clock.systemUTC()).run();
+    sweep = lab.driver.seenNames().share(STORE, Clock.systemUTC());
+    sweep.run();
   }
 
   @AfterAll
@@ -97,6 +102,82 @@ final class FormerOwnersTest {
         "alter table sales.model_tmp rename to sales.model",
         "drop table sales.model_backup");
     assertThat(lab.run("ida", "select * from sales.model")).isEqualTo("[[4]]");
+  }
+
+  /** Puts a new table of a user in the place of a table, without a statement on that name. */
+  private static void replaceInAnotherEngine(String table, String owner, int id) {
+    String spare = table + "_" + id;
+    lab.run(owner, "create external table sales.%s as select %d id".formatted(spare, id));
+    TableName name = new TableName("sales", table);
+    TableEditor editor = lab.server.storage().editors().tableEditor();
+    editor.rename(name, new TableName("sales", spare + "_old"), owner);
+    editor.rename(new TableName("sales", spare), name, owner);
+  }
+
+  @Test
+  void theGrantsOpenATableOfAnotherEngineOnlyIfItHasTheSameOwner() {
+    createShared("nightly");
+    sweep.run();
+    replaceInAnotherEngine("nightly", "eve", 2);
+    lab.run("admin", "create table sales.scratch (id int)", "select * from sales.nightly");
+    for (String sql : List.of("select * from", "select count(*) from", "describe")) {
+      assertThat(lab.ask("ida", sql + " sales.nightly").error())
+          .as(sql)
+          .contains("Permission denied");
+    }
+    assertThat(lab.run("eve", "select * from sales.nightly")).isEqualTo("[[2]]");
+    replaceInAnotherEngine("nightly", "etl", 3);
+    assertThat(lab.run("ida", "select * from sales.nightly")).isEqualTo("[[3]]");
+
+    replaceInAnotherEngine("nightly", "eve", 4);
+    STORE.cut();
+    try {
+      assertThat(lab.ask("ida", "select * from sales.nightly").error()).contains("former table");
+    } finally {
+      STORE.restore();
+    }
+    lab.run(
+        "eve",
+        "alter table sales.nightly set tblproperties ('nyala.policy.columns' = 'sales.nightly:id')");
+    assertThat(lab.run("ida", "select * from sales.nightly")).isEqualTo("[[4]]");
+  }
+
+  @Test
+  void aNewGrantOrOwnerOpensATableButADropDoesNotPassTheGrantsOn() {
+    createShared("taken");
+    lab.run("admin", "alter table sales.taken set owner user eve");
+    assertThat(lab.run("ida", "select * from sales.taken")).isEqualTo("[[1]]");
+    replaceInAnotherEngine("taken", "etl", 2);
+    assertThat(lab.ask("ida", "select * from sales.taken").error()).contains("former table");
+    lab.run(
+        "etl",
+        "revoke select on table sales.taken from user ida",
+        "grant select on table sales.taken to user ida");
+    assertThat(lab.run("ida", "select * from sales.taken")).isEqualTo("[[2]]");
+    replaceInAnotherEngine("taken", "eve", 3);
+    lab.run("eve", "drop table sales.taken");
+    assertThat(lab.ask("eve", "create table sales.taken (id int)").error()).contains(REFUSAL);
+  }
+
+  @Test
+  void aRecordWithoutACreationStillKeepsTheName() {
+    createShared("older");
+    lab.run("etl", "drop table sales.older");
+    for (String directory : STORE.list("former-owners")) {
+      for (String name : STORE.list("former-owners/" + directory)) {
+        String path = "former-owners/" + directory + "/" + name;
+        var stored = STORE.read(path).orElseThrow();
+        String json = new String(stored.content(), StandardCharsets.UTF_8);
+        if (json.contains("older")) {
+          byte[] older =
+              json.replaceFirst(",\"creation\":\"[^\"]*\"", "").getBytes(StandardCharsets.UTF_8);
+          assertThat(STORE.replace(path, stored.version(), older)).isTrue();
+        }
+      }
+    }
+    assertThat(lab.ask("eve", "create table sales.older (id int)").error()).contains(REFUSAL);
+    lab.run("etl", "create table sales.older as select 2 id");
+    assertThat(lab.run("ida", "select * from sales.older")).isEqualTo("[[2]]");
   }
 
   @Test

@@ -98,7 +98,7 @@ record CatalogTagPolicies(
     String tag = TagPolicies.nameOf(tagWithSource);
     Optional<PolicyEngine> engine = policies.current();
     if (engine.isEmpty()
-        || policies.unrepairedWrites().coversAnyTag(engine.get(), Set.of(tag))
+        || policies.unrepairedWrites().coversAnyTag(engine.get(), request.object(), Set.of(tag))
         || (users.hasUnknownGroups(user)
             && engine.get().denialsOfGroups().coversAnyTag(Set.of(tag)))) {
       return Optional.of(UNKNOWN_POLICY_ID);
@@ -152,8 +152,8 @@ record CatalogTagPolicies(
       throw policies.unavailableError();
     }
     if (tags.values().stream()
-        .anyMatch(names -> policies.unrepairedWrites().coversAnyTag(engine.get(), names))) {
-      throw UnrepairedWrites.refusal();
+        .anyMatch(names -> policies.unrepairedWrites().coversAnyTag(engine.get(), table, names))) {
+      throw UnrepairedWrites.refusal(policies.unrepairedWrites().reasonFor(engine.get(), table));
     }
     if (engine.flatMap(PolicyEngine::tagTables).isEmpty()) {
       return Map.of();

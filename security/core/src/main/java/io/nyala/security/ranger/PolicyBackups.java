@@ -28,7 +28,7 @@ public final class PolicyBackups {
     FILE,
     /** The copy of the policies that a coordinator enforces. */
     COORDINATOR,
-    /** A closed store as it is. */
+    /** A closed store as it is, or a Ranger Admin without the restrictions that it has lost. */
     STORE
   }
 
@@ -73,6 +73,13 @@ public final class PolicyBackups {
       UserIdentity user, RestoreSource source, List<String> lines, boolean isDryRun) {
     boolean hasNoPolicies = source == RestoreSource.FILE && lines.isEmpty();
     if (isRangerAdmin(user)) {
+      if (source == RestoreSource.STORE) {
+        return new RestoreReport(
+            List.of(),
+            policies.acceptLosses(isDryRun).stream()
+                .map(loss -> "Objects are opened without " + loss.describe() + ".")
+                .toList());
+      }
       if (!hasNoPolicies) {
         throw new NyalaException(
             ErrorCode.INVALID_CONFIGURATION,

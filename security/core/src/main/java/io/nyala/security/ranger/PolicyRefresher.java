@@ -9,9 +9,9 @@ import io.nyala.security.ranger.client.PolicySource;
 import io.nyala.security.ranger.client.PolicyWriteJournal;
 import io.nyala.security.ranger.client.PolicyWriteJournal.PendingWrite;
 import io.nyala.security.ranger.client.StoreClosedException;
+import io.nyala.security.ranger.policy.LostRestriction;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicySet;
-import io.nyala.security.ranger.policy.ZoneExtent;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
@@ -53,6 +53,10 @@ final class PolicyRefresher implements ActivePolicies, PolicyPeers.Downloads, Au
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final Thread thread;
   private volatile @Nullable PolicyEngine engine;
+  private final LostRestrictionLog losses;
+
+  /** The policies of the latest engine, even if that engine has been dropped. */
+  private volatile @Nullable PolicySet lastEnforced;
 
   private final Semaphore pollRequests = new Semaphore(0);
   private volatile PolicyPeers peers = PolicyPeers.NONE;
@@ -94,6 +98,7 @@ final class PolicyRefresher implements ActivePolicies, PolicyPeers.Downloads, Au
       InstantSource clock) {
     this.source = source;
     this.cacheFile = cacheFile;
+    this.losses = new LostRestrictionLog(cacheFile);
     this.pollInterval = pollInterval;
     this.maxStaleness = maxStaleness;
     this.clock = clock;
@@ -118,7 +123,32 @@ final class PolicyRefresher implements ActivePolicies, PolicyPeers.Downloads, Au
 
   @Override
   public UnrepairedWrites unrepairedWrites() {
-    return unrepairedWrites.with(grantRequests);
+    return unrepairedWrites.with(grantRequests, losses.current());
+  }
+
+  /** Exchanges lost restrictions with the journal, and forgets those that are restored. */
+  void shareLosses() {
+    losses.share(journal);
+    List<LostRestriction> restored = losses.current().stream().filter(this::isRestored).toList();
+    // Without a further poll, the policies could be from before the loss.
+    if (!restored.isEmpty() && refreshWithRetries(Duration.ZERO)) {
+      losses.removeIf(loss -> restored.contains(loss) && isRestored(loss), journal);
+    }
+  }
+
+  private boolean isRestored(LostRestriction loss) {
+    PolicySet policies = lastEnforced;
+    return policies != null && loss.isRestoredIn(policies);
+  }
+
+  /** Opens the objects that have lost restrictions, and returns these restrictions. */
+  List<LostRestriction> acceptLosses(boolean isDryRun) {
+    shareLosses();
+    List<LostRestriction> accepted = losses.current();
+    if (!isDryRun) {
+      losses.removeIf(accepted::contains, journal);
+    }
+    return accepted;
   }
 
   void useJournal(PolicyWriteJournal shared) {
@@ -197,6 +227,7 @@ final class PolicyRefresher implements ActivePolicies, PolicyPeers.Downloads, Au
     source.recordInForce(cached);
     try {
       engine = PolicyEngine.build(cached);
+      lastEnforced = cached;
       // If the system clock was set back, the stored time lies in the future. Use the current time
       // then, so that the policies do not stay in force for longer than maxStaleness.
       lastConfirmationMillis = Math.min(cacheFile.lastConfirmationMillis(), clock.millis());
@@ -324,14 +355,10 @@ final class PolicyRefresher implements ActivePolicies, PolicyPeers.Downloads, Au
       return;
     }
     PolicySet last = current.policySet();
-    // A Ranger Admin accepts such a change, which the policy admin refuses.
-    for (String loss : ZoneExtent.describeLosses(last, next)) {
-      log.error(
-          "Version {} of the policies {}. Protect these objects again", next.policyVersion(), loss);
-    }
+
     if (next.policyVersion() < last.policyVersion()) {
       log.error(
-          "The policies go back from version {} to {}, so the store of the policy server is outdated or replaced. Check its masks, row filters and denials",
+          "The policies go back from version {} to {}, so the store of the policy server is outdated or replaced. Check its grants and roles",
           last.policyVersion(),
           next.policyVersion());
       cacheFile.keepCopy();
@@ -404,6 +431,13 @@ final class PolicyRefresher implements ActivePolicies, PolicyPeers.Downloads, Au
       throw e;
     }
     readGrantRequests(changedEngine);
+    PolicySet last = lastEnforced;
+    List<LostRestriction> lost =
+        last == null ? List.of() : LostRestriction.between(last, changedEngine.policySet());
+    if (!lost.isEmpty()) {
+      losses.add(lost, journal);
+    }
+    lastEnforced = changedEngine.policySet();
     // The cache file is written before the new policies take effect, so that a restart cannot bring
     // back the policies that they replaced.
     try {

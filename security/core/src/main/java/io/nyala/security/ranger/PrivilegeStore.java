@@ -115,7 +115,12 @@ public final class PrivilegeStore {
     if (!denied.containsAll(earlier) && !policies.refreshWithRetries(retryDuration)) {
       denied.addAll(earlier);
     }
-    policies.setUnrepairedWrites(new UnrepairedWrites(denied));
+    policies.setUnrepairedWrites(new UnrepairedWrites(denied, List.of()));
+  }
+
+  /** Exchanges lost restrictions with the journal. Throws if the journal is unreachable. */
+  public void shareLostRestrictions() {
+    policies.shareLosses();
   }
 
   /** Continues an unfinished write as its user. Throws while it cannot be repaired. */

@@ -65,6 +65,8 @@ public final class RangerAccessControl implements AccessControl {
 
   private static final String NO_POLICY_MATCHES = "no policy matches";
   private static final String POLICY_DENIES = "policy denies";
+  private static final Set<AccessAction> READS =
+      Set.of(AccessAction.SELECT, AccessAction.READ, AccessAction.ANY);
 
   private final ActivePolicies policies;
   private final DecisionSigner signer;
@@ -103,8 +105,9 @@ public final class RangerAccessControl implements AccessControl {
     }
     new DecisionAudit(audit, clock).record(context, verdicts);
     if (firstDenial != null) {
-      if (firstDenial.reason().equals(UnrepairedWrites.REASON)) {
-        throw UnrepairedWrites.refusal();
+      if (Set.of(UnrepairedWrites.REASON, UnrepairedWrites.LOSS_REASON)
+          .contains(firstDenial.reason())) {
+        throw UnrepairedWrites.refusal(firstDenial.reason());
       }
       if (engine.isPresent()) {
         requireOneZone(engine.get(), context.identity(), firstDenial.request().object());
@@ -112,6 +115,10 @@ public final class RangerAccessControl implements AccessControl {
       throw engine.isPresent()
           ? accessDeniedError(context.identity(), firstDenial.request(), subqueryRules)
           : policies.unavailableError();
+    }
+    // A change can follow at once. A read waits only before its first row.
+    if (requests.stream().anyMatch(request -> !READS.contains(request.action()))) {
+      audit.awaitWritten();
     }
   }
 
@@ -165,12 +172,9 @@ public final class RangerAccessControl implements AccessControl {
     TableObject object = new TableObject(database, table);
     denyUnlessPoliciesCanBeEvaluated(engine, identity, object);
     if (policies.unrepairedWrites().covers(engine, object)) {
-      audit(
-          context,
-          List.of(new AccessRequest(AccessAction.SELECT, object)),
-          false,
-          UnrepairedWrites.REASON);
-      throw UnrepairedWrites.refusal();
+      String reason = policies.unrepairedWrites().reasonFor(engine, object);
+      audit(context, List.of(new AccessRequest(AccessAction.SELECT, object)), false, reason);
+      throw UnrepairedWrites.refusal(reason);
     }
     if (subqueryRules.hasUnknownGroups(identity)
         && engine.filtersAndMasksOfGroups().covers(object)) {
@@ -445,6 +449,14 @@ public final class RangerAccessControl implements AccessControl {
   }
 
   @Override
+  public Map<TableName, List<Long>> grantedTables() {
+    return policies
+        .current()
+        .map(engine -> RemainingGrants.byTable(engine.policySet(), clock.instant()))
+        .orElse(Map.of());
+  }
+
+  @Override
   public TagPolicies tagPolicies() {
     return new CatalogTagPolicies(policies, audit, clock, subqueryRules);
   }
@@ -498,7 +510,7 @@ public final class RangerAccessControl implements AccessControl {
 
   @Override
   public long policyVersion() {
-    long unrepaired = Integer.toUnsignedLong(policies.unrepairedWrites().writes().hashCode());
+    long unrepaired = policies.unrepairedWrites().version();
     return policies.current().map(engine -> engine.currentVersion() + unrepaired).orElse(-1L);
   }
 
@@ -538,7 +550,7 @@ public final class RangerAccessControl implements AccessControl {
         return Verdict.denied(request, policySet, GroupRestrictions.LOSS_REASON);
       }
       return verdict.allowed() && unrepaired.covers(engine, request.object())
-          ? Verdict.denied(request, policySet, UnrepairedWrites.REASON)
+          ? Verdict.denied(request, policySet, unrepaired.reasonFor(engine, request.object()))
           : verdict;
     };
   }

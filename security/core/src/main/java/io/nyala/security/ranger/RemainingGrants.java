@@ -3,9 +3,11 @@ package io.nyala.security.ranger;
 import io.nyala.security.ranger.policy.DelegatedAdministration;
 import io.nyala.security.ranger.policy.LeavingMembers;
 import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.security.ranger.policy.PolicySet;
 import io.nyala.security.ranger.policy.PolicyValidity;
 import io.nyala.security.ranger.policy.SystemDatabasePolicies;
 import io.nyala.security.ranger.policy.TagMatch;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.security.UserIdentity;
@@ -14,12 +16,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
@@ -83,10 +88,7 @@ record RemainingGrants(
     Map<String, String> names = PrivilegeStore.toRangerResource(object);
     List<RangerPolicy> named =
         engine.policySet().resourcePolicies().stream()
-            .filter(policy -> !policy.getPolicyItems().isEmpty() && lists(policy, names))
-            .filter(policy ->
-                Boolean.TRUE.equals(policy.getIsEnabled())
-                    && !PolicyValidity.hasExpired(policy, now))
+            .filter(policy -> lists(policy, names) && isActiveGrant(policy, now))
             .toList();
     if (!named.isEmpty() && creator.isPresent()) {
       Predicate<RangerPolicyItem> includesCreator =
@@ -98,16 +100,53 @@ record RemainingGrants(
       }
     }
     return named.stream()
-        .filter(policy ->
-            policy.getPolicyItems().stream()
-                .flatMap(NameCases::membersOf)
-                .anyMatch(member ->
-                    member.kind() != Grantee.Kind.USER
-                        || !(member.name().equals("{OWNER}")
-                            || creator.equals(Optional.of(member.name())))))
+        .filter(policy -> grantsToOthers(policy, creator))
         .map(RangerPolicy::getId)
         .sorted()
         .toList();
+  }
+
+  /** Returns the result of {@link #naming} for each table that a policy lists. */
+  static Map<TableName, List<Long>> byTable(PolicySet policies, Instant now) {
+    Map<TableName, Set<Long>> ids = new HashMap<>();
+    for (RangerPolicy policy : policies.resourcePolicies()) {
+      if (isActiveGrant(policy, now) && grantsToOthers(policy, Optional.empty())) {
+        for (Map<String, RangerPolicyResource> levels : PolicyJson.allResourcesOf(policy)) {
+          for (String database : plainNamesIn(levels.get("database"))) {
+            plainNamesIn(levels.get("table"))
+                .forEach(table ->
+                    ids.computeIfAbsent(new TableName(database, table), name -> new TreeSet<>())
+                        .add(policy.getId()));
+          }
+        }
+      }
+    }
+    return ids.entrySet().stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, table -> List.copyOf(table.getValue())));
+  }
+
+  private static List<String> plainNamesIn(@Nullable RangerPolicyResource level) {
+    return level == null || Boolean.TRUE.equals(level.getIsExcludes())
+        ? List.of()
+        : level.getValues().stream()
+            .filter(name -> !name.isBlank() && !TagMatch.hasWildcard(name))
+            .map(name -> name.toLowerCase(Locale.ROOT))
+            .toList();
+  }
+
+  private static boolean isActiveGrant(RangerPolicy policy, Instant now) {
+    return !policy.getPolicyItems().isEmpty()
+        && Boolean.TRUE.equals(policy.getIsEnabled())
+        && !PolicyValidity.hasExpired(policy, now);
+  }
+
+  private static boolean grantsToOthers(RangerPolicy policy, Optional<String> creator) {
+    return policy.getPolicyItems().stream()
+        .flatMap(NameCases::membersOf)
+        .anyMatch(member ->
+            member.kind() != Grantee.Kind.USER
+                || !(member.name().equals("{OWNER}")
+                    || creator.equals(Optional.of(member.name()))));
   }
 
   /** A database has {@code *} as the name of its table. */

@@ -1,6 +1,7 @@
 package io.nyala.security.ranger;
 
 import io.nyala.security.ranger.client.PolicyWriteJournal.PendingWrite;
+import io.nyala.security.ranger.policy.LostRestriction;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
@@ -16,17 +18,51 @@ import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 
 /**
  * The writes to a Ranger Admin whose recovery has failed. They may have overwritten a revocation or
- * restriction, so the objects of their policies are denied to everybody.
+ * restriction, so the objects of their policies are denied to everybody. So are the objects of lost
+ * restrictions.
  */
-record UnrepairedWrites(Set<PendingWrite> writes) {
-  static final UnrepairedWrites NONE = new UnrepairedWrites(Set.of());
+record UnrepairedWrites(Set<PendingWrite> writes, List<LostRestriction> losses) {
+  static final UnrepairedWrites NONE = new UnrepairedWrites(Set.of(), List.of());
   static final String REASON = "a policy may have lost a simultaneous change";
 
-  UnrepairedWrites with(List<PendingWrite> others) {
-    return others.isEmpty()
+  static final String LOSS_REASON =
+      "a mask, row filter or denial was lost with a security zone or Ranger's database";
+
+  UnrepairedWrites with(List<PendingWrite> others, List<LostRestriction> lost) {
+    return others.isEmpty() && lost.isEmpty()
         ? this
         : new UnrepairedWrites(
-            Stream.concat(writes.stream(), others.stream()).collect(Collectors.toSet()));
+            Stream.concat(writes.stream(), others.stream()).collect(Collectors.toSet()), lost);
+  }
+
+  /** Returns a number that changes with the denied objects. */
+  long version() {
+    return Integer.toUnsignedLong(
+        writes.hashCode() + losses.stream().mapToInt(loss -> loss.id().hashCode()).sum());
+  }
+
+  /** Returns why an object is denied that {@link #covers} or {@link #coversAnyTag} has reported. */
+  String reasonFor(PolicyEngine engine, SecurableObject object) {
+    return losses.isEmpty() || new UnrepairedWrites(writes, List.of()).covers(engine, object)
+        ? REASON
+        : LOSS_REASON;
+  }
+
+  private boolean hasLoss(
+      PolicyEngine engine,
+      SecurableObject object,
+      Predicate<Map<String, RangerPolicyResource>> isInScope) {
+    for (LostRestriction loss : losses) {
+      if (loss.resources().stream().anyMatch(isInScope)
+          && loss.concerns(
+              PolicyEngine.toRangerResource(object).entrySet().stream()
+                  .collect(
+                      Collectors.toMap(Map.Entry::getKey, level -> level.getValue().toString())))
+          && !loss.isRestoredIn(engine.policySet())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   boolean covers(PolicyEngine engine, SecurableObject object) {
@@ -36,25 +72,26 @@ record UnrepairedWrites(Set<PendingWrite> writes) {
         return true;
       }
     }
-    return false;
+    return hasLoss(engine, object, levels -> names(engine, levels, object));
   }
 
   /** Refuses a GRANT or REVOKE that could remove the only trace of a lifted denial. */
   void requireNoLiftedDenial(PolicyEngine engine, SecurableObject object) {
     for (PendingWrite write : writes) {
       if (write.denyExceptions() != null
-          && new UnrepairedWrites(Set.of(write)).covers(engine, object)) {
-        throw refusal();
+          && new UnrepairedWrites(Set.of(write), List.of()).covers(engine, object)) {
+        throw refusal(REASON);
       }
     }
   }
 
-  boolean coversAnyTag(PolicyEngine engine, Set<String> tags) {
-    return writes.stream()
-        .filter(write ->
-            write.resources().stream()
-                .anyMatch(levels -> scopeOf(engine, levels).coversAnyTag(tags)))
-        .anyMatch(write -> mayHaveLostChange(engine, write));
+  boolean coversAnyTag(PolicyEngine engine, SecurableObject object, Set<String> tags) {
+    return hasLoss(engine, object, levels -> scopeOf(engine, levels).coversAnyTag(tags))
+        || writes.stream()
+            .filter(write ->
+                write.resources().stream()
+                    .anyMatch(levels -> scopeOf(engine, levels).coversAnyTag(tags)))
+            .anyMatch(write -> mayHaveLostChange(engine, write));
   }
 
   private static boolean names(
@@ -62,6 +99,14 @@ record UnrepairedWrites(Set<PendingWrite> writes) {
       PendingWrite write,
       Map<String, RangerPolicyResource> levels,
       SecurableObject object) {
+    return names(engine, levels, object)
+        && (levels.containsKey("tag")
+            || write.zone().isEmpty()
+            || write.zone().equals(engine.zoneOf(object)));
+  }
+
+  private static boolean names(
+      PolicyEngine engine, Map<String, RangerPolicyResource> levels, SecurableObject object) {
     Object url = PolicyEngine.toRangerResource(object).get("url");
     RangerPolicyResource urls = levels.get("url");
     if (url != null
@@ -72,10 +117,7 @@ record UnrepairedWrites(Set<PendingWrite> writes) {
             .noneMatch(pathOf(url.toString())::startsWith)) {
       return false;
     }
-    return scopeOf(engine, levels).covers(object)
-        && (levels.containsKey("tag")
-            || write.zone().isEmpty()
-            || write.zone().equals(engine.zoneOf(object)));
+    return scopeOf(engine, levels).covers(object);
   }
 
   private static String pathOf(String url) {
@@ -105,11 +147,13 @@ record UnrepairedWrites(Set<PendingWrite> writes) {
   }
 
   /** Returns an error without the object's name, which a view may hide. */
-  static NyalaException refusal() {
+  static NyalaException refusal(String reason) {
     return new NyalaException(
         ErrorCode.ACCESS_DENIED,
         "Permission denied: "
-            + REASON
-            + " in Ranger, and is not repaired yet. Retry later, or ask an administrator to look for 'cannot be recovered yet' in the coordinator's log");
+            + reason
+            + (reason.equals(LOSS_REASON)
+                ? ". Ask an administrator of policies to create it again, or to run 'nyala restore --accept-store'"
+                : " in Ranger, and is not repaired yet. Retry later, or ask an administrator to look for 'cannot be recovered yet' in the coordinator's log"));
   }
 }

@@ -34,7 +34,7 @@ record LastingRecords(
         open(new ZooKeeperRecords(zooKeeper, "names"), storage, "tables", "former-owners")
             .toleratingOutages()
             .start(),
-        open(new ZooKeeperRecords(zooKeeper, "policies"), storage, "writes")
+        open(new ZooKeeperRecords(zooKeeper, "policies"), storage, "writes", "losses")
             .toleratingOutages()
             .start());
   }

@@ -125,4 +125,9 @@ public interface AccessControlWrapper extends AccessControl {
   default List<Long> grantsNaming(SecurableObject object, Optional<UserIdentity> creator) {
     return delegate().grantsNaming(object, creator);
   }
+
+  @Override
+  default Map<TableName, List<Long>> grantedTables() {
+    return delegate().grantedTables();
+  }
 }

@@ -4,9 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.engine.cluster.VersionedRecords;
 import io.nyala.engine.cluster.VersionedRecords.StoredRecord;
+import io.nyala.spi.catalog.ColumnHistory;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -15,7 +19,9 @@ import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.storage.metastore.cache.CachedTable;
 import io.nyala.storage.metastore.cache.MetastoreCatalog;
+import io.nyala.storage.metastore.event.IdentifiedTable;
 import io.nyala.storage.metastore.model.DatabaseInfo;
 import io.nyala.storage.metastore.source.CatalogOverlay;
 import java.io.IOException;
@@ -25,15 +31,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the grants on a dropped or renamed table, view or database from opening another user's new
  * object of that name. Policies outlive their objects, because jobs drop their tables and create
  * them again. So the name stays with the former owner and with the user who gave it up, as long as
- * one of these policies remains. Thread-safe; blocks on the shared store, but only for objects that
- * are granted by name.
+ * one of these policies remains.
+ *
+ * <p>Other engines do not ask before they create a table. So each granted table has a record while
+ * it exists, and the grants do not open a later table of another owner.
+ *
+ * <p>Thread-safe; blocks on the shared store, but only for objects that are granted by name.
  */
 final class FormerOwners {
+  private static final Logger LOG = LoggerFactory.getLogger(FormerOwners.class);
   private static final String ROOT = "former-owners";
   private static final int DIRECTORIES = 256;
   private static final int MAX_WRITE_ATTEMPTS = 5;
@@ -47,8 +62,14 @@ final class FormerOwners {
    * @param table empty for a database
    * @param users the users who may create the object again
    * @param policies the grants that the object had
+   * @param creation see {@link IdentifiedTable#creation}; null for a database, and in older records
    */
-  record FormerObject(String database, String table, List<String> users, List<Long> policies) {
+  record FormerObject(
+      String database,
+      String table,
+      List<String> users,
+      List<Long> policies,
+      @Nullable String creation) {
     SecurableObject object() {
       return table.isEmpty() ? new DatabaseObject(database) : new TableObject(database, table);
     }
@@ -57,10 +78,16 @@ final class FormerOwners {
   private final AccessControl policies;
   private final MetastoreCatalog catalog;
 
-  /** Holds the records by their path while there is no shared store. */
+  /** Holds the records by their path. With a shared store, these are the last known copies. */
   private final Map<String, FormerObject> local = new ConcurrentHashMap<>();
 
   private volatile Optional<VersionedRecords> shared = Optional.empty();
+
+  private final Cache<Long, Map<TableName, List<Long>>> grantsByVersion =
+      Caffeine.newBuilder().maximumSize(2).build();
+
+  /** Whether the records of all granted tables have been read once. */
+  private volatile boolean isLoaded;
 
   FormerOwners(AccessControl policies, MetastoreCatalog catalog) {
     this.policies = policies;
@@ -69,6 +96,118 @@ final class FormerOwners {
 
   void share(VersionedRecords records) {
     shared = Optional.of(records);
+    local.clear();
+    isLoaded = false;
+  }
+
+  void markLoaded() {
+    isLoaded = true;
+  }
+
+  /** Returns the ids of the policies that grant each table by its name. */
+  Map<TableName, List<Long>> grantedTables() {
+    return grantsByVersion.get(policies.policyVersion(), version -> policies.grantedTables());
+  }
+
+  /**
+   * Returns the grants that were meant for another user's former table of this name. Records the
+   * table if there are none. In an outage, the last known record counts.
+   */
+  List<Long> inheritedGrants(IdentifiedTable table) {
+    try {
+      return compareWithStore(table);
+    } catch (StoreUnavailableException e) {
+      FormerObject copy = local.get(pathOf(objectOf(table.table().name())));
+      if (copy == null && !isLoaded) {
+        // The message names no table, because a view may hide it.
+        throw new NyalaException(
+            ErrorCode.POLICY_UNAVAILABLE,
+            "The record of a table's owner cannot be read in ZooKeeper. Try again later",
+            e);
+      }
+      return copy == null ? List.of() : inheritedFrom(copy, table);
+    }
+  }
+
+  /** Does the same as {@link #inheritedGrants}, but throws in an outage. */
+  List<Long> compareWithStore(IdentifiedTable table) {
+    TableName name = table.table().name();
+    String path = pathOf(objectOf(name));
+    List<Long> grants = grantedTables().getOrDefault(name, List.of());
+    FormerObject copy = local.get(path);
+    if (grants.isEmpty()
+        || (copy != null && copy.equals(recordOf(table, Optional.of(copy), grants)))) {
+      return List.of();
+    }
+    Optional<FormerObject> former = read(path);
+    List<Long> inherited = former.map(each -> inheritedFrom(each, table)).orElse(List.of());
+    FormerObject present = recordOf(table, former, grants);
+    if (inherited.isEmpty() && !former.equals(Optional.of(present)) && !CatalogOverlay.isActive()) {
+      write(present);
+    }
+    return inherited;
+  }
+
+  private static FormerObject recordOf(
+      IdentifiedTable table, Optional<FormerObject> former, List<Long> grants) {
+    TableName name = table.table().name();
+    List<String> users =
+        former
+            .filter(each -> listsOwner(each, table))
+            .map(FormerObject::users)
+            .orElse(List.of(table.table().owner()));
+    return new FormerObject(name.database(), name.table(), users, grants, table.creation());
+  }
+
+  private List<Long> inheritedFrom(FormerObject former, IdentifiedTable identified) {
+    TableSnapshot table = identified.table();
+    if (former.creation() == null
+        || former.creation().equals(identified.creation())
+        || listsOwner(former, identified)
+        || ColumnHistory.unknown(table).confirmsName(table)) {
+      return List.of();
+    }
+    Optional<UserIdentity> owner =
+        policies.policySubqueryRules().editorIdentity(shortNameOf(table.owner()));
+    return policies.grantsNaming(former.object(), owner).stream()
+        .filter(former.policies()::contains)
+        .toList();
+  }
+
+  private static boolean listsOwner(FormerObject former, IdentifiedTable table) {
+    return former.users().stream().anyMatch(user -> isOwner(user, table));
+  }
+
+  static boolean isOwner(String user, IdentifiedTable table) {
+    return shortNameOf(user).equals(shortNameOf(table.table().owner()));
+  }
+
+  /** Spark can record a Kerberos principal as the owner. */
+  private static String shortNameOf(String owner) {
+    return owner.split("[/@]", 2)[0];
+  }
+
+  private static TableObject objectOf(TableName name) {
+    return new TableObject(name.database(), name.table());
+  }
+
+  /** Records that a user has given a table a name, after {@link #checkCreation} has allowed it. */
+  void acceptRename(String user, IdentifiedTable table, TableName target) {
+    List<Long> grants = grantedTables().getOrDefault(target, List.of());
+    try {
+      if (!grants.isEmpty() && !CatalogOverlay.isActive()) {
+        List<String> users =
+            Stream.concat(
+                    read(pathOf(objectOf(target))).stream()
+                        .flatMap(former -> former.users().stream()),
+                    Stream.of(table.table().owner(), user))
+                .distinct()
+                .toList();
+        write(new FormerObject(target.database(), target.table(), users, grants, table.creation()));
+      }
+    } catch (StoreUnavailableException e) {
+      LOG.warn("The rename to {} counts as another engine's: {}", target, e.getMessage());
+    }
   }
 
   /**
@@ -85,10 +224,21 @@ final class FormerOwners {
     }
     List<String> users = List.of(owner.get(), user);
     try {
-      write(
-          object instanceof TableObject table
-              ? new FormerObject(table.database(), table.table(), users, grants)
-              : new FormerObject(((DatabaseObject) object).database(), "", users, grants));
+      if (object instanceof TableObject table) {
+        // Dropping a table must not make its owner the heir of an earlier table's grants.
+        catalog
+            .cachedTable(table.tableName())
+            .map(CachedTable::identified)
+            .filter(found ->
+                read(pathOf(object)).stream()
+                    .allMatch(former -> inheritedFrom(former, found).isEmpty()))
+            .ifPresent(found ->
+                write(
+                    new FormerObject(
+                        table.database(), table.table(), users, grants, found.creation())));
+      } else {
+        write(new FormerObject(((DatabaseObject) object).database(), "", users, grants, null));
+      }
     } catch (StoreUnavailableException e) {
       throw unavailableError("drop or rename", object, e);
     }
@@ -107,7 +257,10 @@ final class FormerOwners {
     try {
       remaining =
           read(pathOf(object)).stream()
-              .filter(former -> !former.users().contains(creator.user()))
+              .filter(former ->
+                  former.users().stream()
+                      .noneMatch(user ->
+                          user.equals(creator.user()) || shortNameOf(user).equals(creator.user())))
               .flatMap(former -> former.policies().stream())
               .filter(grants::contains)
               .limit(MAX_LISTED_POLICIES)
@@ -151,23 +304,37 @@ final class FormerOwners {
             .forEach(path -> deleteIfUnneeded(records, path)));
   }
 
+  /** Deletes a table's record if the recorded policies no longer grant the table. */
+  void deleteIfUnneeded(TableName name) {
+    shared.ifPresent(records -> deleteIfUnneeded(records, pathOf(objectOf(name))));
+  }
+
   private void deleteIfUnneeded(VersionedRecords records, String path) {
     StoredRecord stored = records.read(path).orElse(null);
     if (stored != null) {
       FormerObject former = decode(path, stored);
       // Without policies, the version is -1 and no grants are known.
       if (policies.policyVersion() != -1
-          && Collections.disjoint(
-              former.policies(), policies.grantsNaming(former.object(), Optional.empty()))) {
+          && Collections.disjoint(former.policies(), grantsOf(former.object()))) {
         boolean unused = records.delete(path, stored.version());
+        local.remove(path);
       }
     }
   }
 
+  private List<Long> grantsOf(SecurableObject object) {
+    return object instanceof TableObject table
+        ? grantedTables().getOrDefault(table.tableName(), List.of())
+        : policies.grantsNaming(object, Optional.empty());
+  }
+
   private Optional<FormerObject> read(String path) {
-    return shared.isEmpty()
-        ? Optional.ofNullable(local.get(path))
-        : shared.get().read(path).map(stored -> decode(path, stored));
+    if (shared.isEmpty()) {
+      return Optional.ofNullable(local.get(path));
+    }
+    Optional<FormerObject> found = shared.get().read(path).map(stored -> decode(path, stored));
+    found.ifPresentOrElse(former -> local.put(path, former), () -> local.remove(path));
+    return found;
   }
 
   private void write(FormerObject former) {
@@ -185,6 +352,7 @@ final class FormerOwners {
               Arrays.equals(old.content(), content)
                   || records.replace(path, old.version(), content))
           .orElseGet(() -> records.create(path, content))) {
+        local.put(path, former);
         return;
       }
     }

@@ -1,5 +1,6 @@
 package io.nyala.server.access;
 
+import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.security.ranger.policy.TagMatch;
 import io.nyala.server.access.NameStore.Copy;
 import io.nyala.server.access.NameStore.RecordKey;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
@@ -48,6 +50,7 @@ final class NameSweep implements Runnable {
   private final MetastoreCatalog catalog;
   private final Clock clock;
   private Set<PolicyTarget> recordedTargets = Set.of();
+  private Map<TableName, List<Long>> recordedGrants = Map.of();
   private OptionalLong recordedVersion = OptionalLong.empty();
   private final Queue<String> unwalked = new ArrayDeque<>();
   private Set<RecordKey> missed = Set.of();
@@ -106,10 +109,44 @@ final class NameSweep implements Runnable {
         all.stream().filter(each -> !recordedTargets.contains(each)).toList();
     TargetIndex index = new TargetIndex(added);
     Set<String> patterns = added.stream().map(PolicyTarget::database).collect(Collectors.toSet());
-    for (String database : added.isEmpty() ? List.<String>of() : catalog.databases()) {
+    visitDatabases(patterns, name -> !index.of(name).isEmpty(), this::record);
+    recordedTargets = all;
+    if (version.getAsLong() != -1) {
+      recordNewGrants();
+    }
+    recordedVersion = version;
+  }
+
+  private void recordNewGrants() {
+    FormerOwners owners = names.formerOwners();
+    Map<TableName, List<Long>> grants = owners.grantedTables();
+    recordedGrants.keySet().stream()
+        .filter(name -> !grants.containsKey(name))
+        .forEach(owners::deleteIfUnneeded);
+    Set<TableName> changed =
+        grants.keySet().stream()
+            .filter(name -> !grants.get(name).equals(recordedGrants.get(name)))
+            .collect(Collectors.toSet());
+    Set<String> databases = changed.stream().map(TableName::database).collect(Collectors.toSet());
+    visitDatabases(databases, changed::contains, this::recordOwner);
+    recordedGrants = grants;
+    owners.markLoaded();
+  }
+
+  private void recordOwner(IdentifiedTable table) {
+    try {
+      var unused = names.formerOwners().compareWithStore(table);
+    } catch (StoreUnavailableException e) {
+      store.requireReachable(); // One damaged record must not hold up other tables.
+    }
+  }
+
+  private void visitDatabases(
+      Set<String> patterns, Predicate<TableName> isWanted, Consumer<IdentifiedTable> visitor) {
+    for (String database : patterns.isEmpty() ? List.<String>of() : catalog.databases()) {
       if (patterns.stream().anyMatch(pattern -> TagMatch.matchesName(pattern, database))) {
         try {
-          visit(database, name -> !index.of(name).isEmpty(), this::record);
+          visit(database, isWanted, visitor);
         } catch (NyalaException e) {
           if (!catalog.isReachable()) {
             throw e;
@@ -118,8 +155,6 @@ final class NameSweep implements Runnable {
         }
       }
     }
-    recordedTargets = all;
-    recordedVersion = version;
   }
 
   private void visit(
@@ -189,7 +224,7 @@ final class NameSweep implements Runnable {
               .map(Copy::key)
               .filter(key -> !key.origin().startsWith(SeenNames.FOREIGN_ORIGIN))
               .collect(Collectors.toCollection(HashSet::new));
-      if (missed.isEmpty() && recordedTargets.isEmpty()) {
+      if (missed.isEmpty() && recordedTargets.isEmpty() && recordedGrants.isEmpty()) {
         return;
       }
       unwalked.addAll(catalog.metastoreDatabases());
@@ -207,6 +242,7 @@ final class NameSweep implements Runnable {
             store.copiesOf(names.keyOf(table)).forEach(entry -> missed.remove(entry.key()));
             missed.remove(SeenNames.keyOfView(table.table().name()));
             record(table);
+            recordOwner(table);
           });
     }
     missed.stream().filter(missedByLastWalk::contains).forEach(store::delete);

@@ -7,6 +7,7 @@ import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
@@ -14,6 +15,7 @@ import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.TablePolicy;
+import io.nyala.storage.metastore.cache.CachedTable;
 import io.nyala.storage.metastore.event.IdentifiedTable;
 import io.nyala.storage.metastore.source.TemporaryMetastore;
 import io.nyala.storage.snapshot.QuerySnapshot;
@@ -26,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,6 +50,11 @@ public final class RenameAwareAccess implements PassThroughAccess {
   private static final String REMOTE_REASON =
       "its server cannot be asked for renamed columns. Try again later, or ask an administrator to look for the cause in the coordinator's log";
 
+  private static final String INHERITANCE_REASON =
+      "the table's grants were made for another user's former table of this name. Ask its owner to revoke the grants and give them again, or to confirm them by setting the table property "
+          + ColumnHistory.PROPERTY
+          + " to 'database.table:' and the list of columns";
+
   /** A table with the history that its format keeps, unless its server could not be asked. */
   private record Source(IdentifiedTable identified, Optional<ColumnHistory> history) {
     ColumnHistory ofFormat() {
@@ -60,13 +68,20 @@ public final class RenameAwareAccess implements PassThroughAccess {
   private final TaggedAccess delegate;
   private final SeenNames names;
   private final BiFunction<TableSnapshot, Boolean, Optional<Source>> sourceLookup;
+  private final Function<TableName, Optional<IdentifiedTable>> identityLookup;
+
+  /** Has a value for each granted table; present if its grants were meant for a former table. */
+  private final Map<TableName, Optional<IdentifiedTable>> heirs = new ConcurrentHashMap<>();
+
   private final Map<Use, Optional<Source>> sources = new ConcurrentHashMap<>();
   private final Map<TableName, Comparison> comparisons = new ConcurrentHashMap<>();
 
   private RenameAwareAccess(
       TaggedAccess delegate,
       SeenNames names,
-      BiFunction<TableSnapshot, Boolean, Optional<Source>> sourceLookup) {
+      BiFunction<TableSnapshot, Boolean, Optional<Source>> sourceLookup,
+      Function<TableName, Optional<IdentifiedTable>> identityLookup) {
+    this.identityLookup = identityLookup;
     this.delegate = delegate;
     this.names = names;
     this.sourceLookup = sourceLookup;
@@ -82,7 +97,8 @@ public final class RenameAwareAccess implements PassThroughAccess {
             Optional.of(
                 new Source(
                     SeenNames.pinnedIdentity(snapshot, table),
-                    names.historyOf(snapshot, table, isLookup))));
+                    names.historyOf(snapshot, table, isLookup))),
+        name -> snapshot.table(name).map(table -> SeenNames.pinnedIdentity(snapshot, table)));
   }
 
   /**
@@ -98,7 +114,8 @@ public final class RenameAwareAccess implements PassThroughAccess {
                 .cachedTable(table.name())
                 .map(found ->
                     new Source(
-                        found.identified(), Optional.of(ColumnHistory.unknown(found.snapshot())))));
+                        found.identified(), Optional.of(ColumnHistory.unknown(found.snapshot())))),
+        name -> names.catalog().cachedTable(name).map(CachedTable::identified));
   }
 
   /** Finds the instance among the wrappers of a statement's access control. */
@@ -114,7 +131,7 @@ public final class RenameAwareAccess implements PassThroughAccess {
   /** Returns an instance that asks other policies about the same tables. */
   public RenameAwareAccess withPolicies(AccessControl policies) {
     return new RenameAwareAccess(
-        new TaggedAccess(policies, delegate.tableLookup()), names, sourceLookup);
+        new TaggedAccess(policies, delegate.tableLookup()), names, sourceLookup, identityLookup);
   }
 
   private Optional<Source> sourceOf(TableName name) {
@@ -181,7 +198,10 @@ public final class RenameAwareAccess implements PassThroughAccess {
     renames.record(name);
     Optional<Source> source = renames.sourceOf(name);
     return () ->
-        source.ifPresent(before -> renames.names.acceptRename(before.identified(), target));
+        source.ifPresent(before -> {
+          renames.names.acceptRename(before.identified(), target);
+          renames.names.formerOwners().acceptRename(user, before.identified(), target);
+        });
   }
 
   /**
@@ -249,6 +269,13 @@ public final class RenameAwareAccess implements PassThroughAccess {
   @Override
   public void require(AccessContext context, Collection<AccessRequest> requests) {
     delegate.require(context, requests);
+    List<AccessRequest> inherited =
+        requests.stream().filter(request -> needsInheritedGrant(context, request)).toList();
+    if (!inherited.isEmpty()) {
+      delegate.audit(context, inherited, false, "the grant was made for a former table");
+      throw HiveErrors.accessDenied(
+          context.identity().user(), "may not use a table: " + INHERITANCE_REASON);
+    }
     if (context.isRecheck()) {
       return;
     }
@@ -259,6 +286,46 @@ public final class RenameAwareAccess implements PassThroughAccess {
         names.formerOwners().checkCreation(context.identity(), request.object());
       }
     }
+  }
+
+  @Override
+  public boolean isAllowed(AccessContext context, AccessRequest request) {
+    return delegate.isAllowed(context, request) && !needsInheritedGrant(context, request);
+  }
+
+  /** Returns whether an allowed request rests on the grants of another user's former table. */
+  private boolean needsInheritedGrant(AccessContext context, AccessRequest request) {
+    TableName name =
+        switch (request.object()) {
+          case SecurableObject.TableObject table -> table.tableName();
+          case SecurableObject.ColumnObject column ->
+              new TableName(column.database(), column.table());
+          default -> null;
+        };
+    FormerOwners owners = names.formerOwners();
+    if (name == null
+        || request.action() == AccessAction.CREATE
+        || SystemDatabase.isSystemDatabase(name.database())
+        || !owners.grantedTables().containsKey(name)) {
+      return false;
+    }
+    Optional<IdentifiedTable> heir =
+        heirs.computeIfAbsent(
+            name,
+            absent ->
+                identityLookup
+                    .apply(name)
+                    .filter(table -> !owners.inheritedGrants(table).isEmpty()));
+    if (heir.isEmpty() || FormerOwners.isOwner(context.identity().user(), heir.get())) {
+      return false;
+    }
+    // Only the grants on patterns and on the database also cover a name that no policy lists.
+    String unlisted = name.table() + "_" + NameRecord.hash(name.table());
+    SecurableObject other =
+        request.object() instanceof SecurableObject.ColumnObject column
+            ? new SecurableObject.ColumnObject(name.database(), unlisted, column.column())
+            : new SecurableObject.TableObject(name.database(), unlisted);
+    return !delegate.delegate().isAllowed(context, new AccessRequest(request.action(), other));
   }
 
   @Override

@@ -8,6 +8,8 @@ import io.nyala.engine.cluster.zookeeper.ZooKeeperConnection;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperRecords;
 import io.nyala.engine.testing.InMemoryRecords;
 import io.nyala.security.ranger.Grantee;
+import io.nyala.security.ranger.PolicyBackups.RestoreReport;
+import io.nyala.security.ranger.PolicyBackups.RestoreSource;
 import io.nyala.security.ranger.client.PolicyWriteJournal.PendingWrite;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.restriction.RestrictionEditor;
@@ -16,6 +18,7 @@ import io.nyala.security.restriction.RestrictionTarget;
 import io.nyala.server.provisioning.SharedPolicyWrites;
 import io.nyala.server.rangermock.MockRangerAdmin;
 import io.nyala.server.testing.KerberosZooKeeper;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.TablePolicy;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -704,5 +708,31 @@ final class RangerAdministrationTest {
 
     assertThat(TableProtection.findLostRule(ofPlatform, rules.get())).isPresent();
     assertThat(TableProtection.findLostRule(rules.get(), rules.get())).isEmpty();
+  }
+
+  @Test
+  void aRestoredDatabaseClosesTheTableOfALostDenialUntilAnAdministratorAcceptsIt() {
+    lab.run("root", "grant select on database sales to user ann");
+    lab.ranger.rollBackBefore(
+        lab.createWithPolicy(
+            "u",
+            "'*'",
+            "'denyPolicyItems': [{'users': ['ann'], 'accesses': [{'type': 'select'}]}]"));
+    lab.awaitPolicies();
+    recovery.run();
+    assertThat(records.list("losses")).hasSize(1);
+    assertThat(lab.mayReadTable("ann", "u")).isFalse();
+    assertThat(lab.mayReadTable("ann", "t")).isTrue();
+
+    Function<String, RestoreReport> accept =
+        user ->
+            lab.policies
+                .backups()
+                .restore(lab.session(user).identity(), RestoreSource.STORE, List.of(), false);
+    assertThatThrownBy(() -> accept.apply("ann")).isInstanceOf(NyalaException.class);
+    assertThat(lab.mayReadTable("ann", "u")).isFalse();
+    assertThat(accept.apply("root").warnings()).singleElement().asString().contains("\"u\"");
+    assertThat(lab.mayReadTable("ann", "u")).isTrue();
+    assertThat(records.list("losses")).isEmpty();
   }
 }

@@ -421,4 +421,10 @@ public final class MockRangerAdmin implements AutoCloseable {
     server.stop(0);
     login.close();
   }
+
+  /** Acts as a database that is restored from the time before a policy was created. */
+  public synchronized void rollBackBefore(long policyId) {
+    state.policies.keySet().removeIf(id -> id >= policyId);
+    state.policyVersion--;
+  }
 }

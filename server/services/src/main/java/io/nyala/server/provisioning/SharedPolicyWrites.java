@@ -4,6 +4,7 @@ import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.engine.cluster.VersionedRecords;
 import io.nyala.security.ranger.PrivilegeStore;
 import io.nyala.security.ranger.client.PolicyWriteJournal;
+import io.nyala.security.ranger.policy.LostRestriction;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -17,6 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class SharedPolicyWrites implements PolicyWriteJournal {
   private static final Logger LOG = LoggerFactory.getLogger(SharedPolicyWrites.class);
   private static final String DIRECTORY = "writes";
+  private static final String LOSSES = "losses";
 
   private final VersionedRecords records;
   private final PrivilegeStore store;
@@ -62,16 +64,36 @@ public final class SharedPolicyWrites implements PolicyWriteJournal {
 
   @Override
   public List<PendingWrite> list() {
-    return records.list(DIRECTORY).stream()
-        .flatMap(id -> records.read(DIRECTORY + "/" + id).stream())
-        .map(stored ->
-            PolicyJson.read(
-                new String(stored.content(), StandardCharsets.UTF_8), PendingWrite.class))
+    return readAll(DIRECTORY, PendingWrite.class);
+  }
+
+  @Override
+  public List<LostRestriction> listLosses() {
+    return readAll(LOSSES, LostRestriction.class);
+  }
+
+  @Override
+  public void addLoss(LostRestriction loss) {
+    var unused =
+        records.create(
+            LOSSES + "/" + loss.id(), PolicyJson.write(loss).getBytes(StandardCharsets.UTF_8));
+  }
+
+  @Override
+  public void removeLoss(LostRestriction loss) {
+    var unused = records.delete(LOSSES + "/" + loss.id(), VersionedRecords.ANY_VERSION);
+  }
+
+  private <T> List<T> readAll(String directory, Class<T> type) {
+    return records.list(directory).stream()
+        .flatMap(id -> records.read(directory + "/" + id).stream())
+        .map(stored -> PolicyJson.read(new String(stored.content(), StandardCharsets.UTF_8), type))
         .toList();
   }
 
   private boolean readJournal() {
     try {
+      store.shareLostRestrictions();
       seen = list();
       return true;
     } catch (RuntimeException e) {

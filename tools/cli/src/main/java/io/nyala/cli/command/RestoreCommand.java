@@ -51,7 +51,8 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--accept-store",
-      description = "Without a file: open a closed policy store as it is.")
+      description =
+          "Without a file: open a closed policy store as it is, or accept that a Ranger Admin has lost restrictions.")
   private boolean acceptsStore;
 
   @Override

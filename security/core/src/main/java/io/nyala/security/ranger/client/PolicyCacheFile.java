@@ -1,14 +1,17 @@
 package io.nyala.security.ranger.client;
 
+import io.nyala.security.ranger.policy.LostRestriction;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicySet;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
 import org.apache.ranger.plugin.util.RangerRoles;
 import org.apache.ranger.plugin.util.RangerUserStore;
@@ -119,7 +122,42 @@ public final class PolicyCacheFile {
     }
   }
 
+  /**
+   * Returns the losses that {@link #writeLosses} has saved.
+   *
+   * @throws UncheckedIOException if they cannot be read, because their objects must stay denied
+   */
+  public List<LostRestriction> readLosses() {
+    try {
+      return Files.exists(lossFile())
+          ? List.of(
+              PolicyJson.mapper()
+                  .readValue(Files.readAllBytes(lossFile()), LostRestriction[].class))
+          : List.of();
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          lossFile() + " cannot be read. Check the masks, row filters and denials, and delete it",
+          e);
+    }
+  }
+
+  public void writeLosses(List<LostRestriction> losses) throws IOException {
+    if (losses.isEmpty()) {
+      Files.deleteIfExists(lossFile());
+    } else {
+      replace(lossFile(), PolicyJson.mapper().writeValueAsBytes(losses));
+    }
+  }
+
+  private Path lossFile() {
+    return file.resolveSibling("lost-" + file.getFileName());
+  }
+
   public void write(byte[] content) throws IOException {
+    replace(file, content);
+  }
+
+  private static void replace(Path file, byte[] content) throws IOException {
     Path directory = file.toAbsolutePath().getParent();
     Files.createDirectories(directory);
     Path temporary =

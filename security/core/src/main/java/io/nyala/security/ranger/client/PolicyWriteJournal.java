@@ -1,13 +1,14 @@
 package io.nyala.security.ranger.client;
 
+import io.nyala.security.ranger.policy.LostRestriction;
 import java.util.List;
 import java.util.Map;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the writes to a Ranger Admin that may have overwritten another change. Thread-safe. The
- * methods block, and throw if the journal cannot be reached.
+ * Holds the writes to a Ranger Admin that may have overwritten another change, and the restrictions
+ * that it has lost. Thread-safe. The methods block, and throw if the journal cannot be reached.
  */
 public interface PolicyWriteJournal {
   /** The journal of a process outside a cluster. It keeps nothing, because nobody would read it. */
@@ -46,4 +47,12 @@ public interface PolicyWriteJournal {
   void add(PendingWrite write);
 
   void remove(PendingWrite write);
+
+  default List<LostRestriction> listLosses() {
+    return List.of();
+  }
+
+  default void addLoss(LostRestriction loss) {}
+
+  default void removeLoss(LostRestriction loss) {}
 }

@@ -31,7 +31,7 @@ public record ZoneExtent(
         .collect(Collectors.toList());
   }
 
-  private static ZoneExtent of(PolicySet set, RangerPolicy policy) {
+  static ZoneExtent of(PolicySet set, RangerPolicy policy) {
     Map<String, SecurityZoneInfo> zones = set.policies().getSecurityZones();
     SecurityZoneInfo zone = zones == null ? null : zones.get(policy.getZoneName());
     return zone == null
@@ -59,6 +59,34 @@ public record ZoneExtent(
                 .anyMatch(levels -> mayOverlap(levels, object)));
   }
 
+  /** Returns the objects that a changed zone lacks. */
+  ZoneExtent without(ZoneExtent changed) {
+    return new ZoneExtent(
+        objects().stream()
+            .filter(object -> !changed.has(object))
+            .map(object ->
+                object.entrySet().stream()
+                    .collect(
+                        Collectors.toMap(Map.Entry::getKey, level -> List.of(level.getValue()))))
+            .toList(),
+        hasTagPolicies);
+  }
+
+  /** Returns whether the zone may contain an object, or a part of it. */
+  boolean touches(Map<String, String> object) {
+    return resources.stream()
+        .anyMatch(resource ->
+            resource.keySet().stream().anyMatch(object::containsKey)
+                && resource.entrySet().stream()
+                    .filter(level ->
+                        object.containsKey(level.getKey()) && !level.getKey().equals("url"))
+                    .allMatch(level ->
+                        level.getValue().stream()
+                            .anyMatch(pattern ->
+                                pattern.contains("{")
+                                    || TagMatch.matchesName(pattern, object.get(level.getKey())))));
+  }
+
   /** Returns each combination of the zone's names. */
   private List<Map<String, String>> objects() {
     List<Map<String, String>> all = new ArrayList<>();
@@ -80,7 +108,7 @@ public record ZoneExtent(
     return all;
   }
 
-  private boolean has(Map<String, String> object) {
+  boolean has(Map<String, String> object) {
     return resources.stream()
         .anyMatch(resource ->
             resource.entrySet().stream()
