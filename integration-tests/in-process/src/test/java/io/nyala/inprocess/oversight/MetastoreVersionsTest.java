@@ -232,6 +232,26 @@ final class MetastoreVersionsTest {
   }
 
   @Test
+  void hiveRemovesAndMovesTheFilesOfATableThatNyalaHasCreated() {
+    run("create table shop.nightly as select 1 id\ncreate table shop.left as select 2 id");
+    callAsHive(c -> {
+      c.drop_table_with_environment_context("shop", "nightly", true, null);
+      c.create_table(entry("nightly", TableKind.MANAGED_TABLE, null));
+      Table moved = catalog.loadTable(new TableName("shop", "left"));
+      moved.setTableName("arrived");
+      c.alter_table_with_environment_context("shop", "left", moved, null);
+      c.create_table(entry("left", TableKind.MANAGED_TABLE, null));
+    });
+    catalog.invalidateAll();
+    run(
+        """
+        select * from shop.nightly => []
+        select * from shop.left => []
+        select * from shop.arrived => [[2]]\
+        """);
+  }
+
+  @Test
   void theScanFindsTheDirectoriesOfOtherEngines() {
     Table table = entry("unseen", TableKind.EXTERNAL_TABLE, files("scanned/table"), "p");
     StorageDescriptor moved = table.getSd().deepCopy();

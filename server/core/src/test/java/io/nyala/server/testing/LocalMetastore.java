@@ -732,6 +732,9 @@ public final class LocalMetastore implements AutoCloseable {
     }
     if ("FALSE".equals(changed.getParameters().get("EXTERNAL"))) {
       changed.setTableType("MANAGED_TABLE");
+    } else if ("TRUE".equals(changed.getParameters().get("EXTERNAL"))
+        && "MANAGED_TABLE".equals(changed.getTableType())) {
+      changed.setTableType("EXTERNAL_TABLE");
     }
     tables.remove(name);
     tables.put(renamed, changed);

@@ -63,11 +63,12 @@ final class DirectoryMovingRename {
    * Checks that a table can be renamed under impersonation.
    *
    * @throws io.nyala.spi.error.NyalaException NOT_SUPPORTED for a managed table that moves to
-   *     another database, because only the metastore knows the table's new location
+   *     another database, because only Hive 4's metastore knows the table's new location
    */
   void requireRenameable(TableSnapshot table, TableName target) {
     if (table.kind() == TableKind.MANAGED_TABLE
-        && !table.name().database().equals(target.database())) {
+        && !table.name().database().equals(target.database())
+        && !catalog.version().isBefore(MetastoreVersion.HIVE_4)) {
       throw ImpersonationErrors.metastoreWouldMoveFiles("RENAME TO another database", table.name());
     }
   }
@@ -98,10 +99,11 @@ final class DirectoryMovingRename {
     }
     Path from = userHdfs.qualify(table.location());
     boolean isExternal = table.kind() == TableKind.EXTERNAL_TABLE;
+    boolean isBeforeHive4 = catalog.version().isBefore(MetastoreVersion.HIVE_4);
     boolean hasDefaultLocation = from.equals(defaultDirectory(table, name));
     boolean avoidsMetastore =
         isImpersonated
-            || (isExternal && catalog.version().isBefore(MetastoreVersion.HIVE_4))
+            || (isExternal && isBeforeHive4)
             || ((isExternal || hasDefaultLocation || movesEveryManagedTable())
                 && (hdfs.isObjectStore(from) || wouldMetastoreLoseLocation(table, from)));
     // Only the locations of the table and of its partitions follow the directory.
@@ -117,7 +119,7 @@ final class DirectoryMovingRename {
       return;
     }
     Path to =
-        isImpersonated && !isExternal
+        isImpersonated && !isExternal && !isBeforeHive4
             ? new Path(from.getParent(), target.table())
             : defaultDirectory(table, target);
     userHdfs.userFiles().requireExclusive(List.of(from, to), follows, "rename " + name);
@@ -250,8 +252,16 @@ final class DirectoryMovingRename {
         && !location.isEmpty()
         && (table.kind() == TableKind.EXTERNAL_TABLE
             ? CatalogEditor.isTranslatedToExternal(table)
-            : new Path(location).getName().equalsIgnoreCase(table.name().table())
-                || movesEveryManagedTable());
+            : movesEveryManagedTable() || mayBeDefaultDirectory(table.name(), new Path(location)));
+  }
+
+  /** Hive 4 has several directories for a database, and earlier versions have one. */
+  private boolean mayBeDefaultDirectory(TableName name, Path directory) {
+    return directory.getName().equalsIgnoreCase(name.table())
+        && (!catalog.version().isBefore(MetastoreVersion.HIVE_4)
+            || catalog.database(name.database()).stream()
+                .map(database -> new Path(database.location(), directory.getName()))
+                .allMatch(path -> path.toUri().getPath().equals(directory.toUri().getPath())));
   }
 
   /** Later versions move only the tables in their default directories. */

@@ -1,6 +1,7 @@
 package io.nyala.server.ddl.alter;
 
 import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
+import static io.nyala.spi.catalog.TableCapability.PLAIN_DIRECTORIES;
 
 import io.nyala.planner.context.MaterializedViewStaleness;
 import io.nyala.planner.context.MaterializedViewTrust;
@@ -15,6 +16,7 @@ import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.ColumnHistory;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.SparkProperties;
+import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.catalog.TransactionalType;
@@ -23,6 +25,7 @@ import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.model.HiveProperty;
+import io.nyala.storage.metastore.source.TemporaryMetastore;
 import io.nyala.storage.metastore.statistics.StatisticsParameters;
 import io.nyala.storage.partition.BucketVerification;
 import java.util.Collection;
@@ -79,6 +82,13 @@ public final class PropertyChanges {
     requireNoFileMove(context, table, properties.keySet(), properties);
     contradictions.checkTable(context, table, properties);
     Map<String, @Nullable String> changedProperties = new HashMap<>(properties);
+    if (!Boolean.parseBoolean(properties.getOrDefault("external.table.purge", "true"))
+        && table.kind() == TableKind.MANAGED_TABLE
+        && table.has(PLAIN_DIRECTORIES)
+        && !TemporaryMetastore.isTemporary(table.name())) {
+      // Every engine deletes the files of a managed table, whatever the property says.
+      changedProperties.putIfAbsent("EXTERNAL", "TRUE");
+    }
     changedProperties.computeIfPresent(
         BucketVerification.PARAMETER,
         (key, value) -> BucketVerification.toStoredValue(table, value));

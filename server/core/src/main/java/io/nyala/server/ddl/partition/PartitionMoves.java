@@ -165,13 +165,25 @@ public record PartitionMoves(
 
   /**
    * Refuses to rename partitions of a managed table if HDFS is accessed as the user
-   * (impersonation), because the metastore would move the partitions' directories with its own
-   * permissions instead of the user's.
+   * (impersonation), and the metastore might move their directories with its own permissions. Hive
+   * 2.3 and 3 choose the directory to which the user has already moved the partition. Earlier
+   * versions choose one below the table's default directory.
    */
-  private static void requireNoMoveByMetastore(HdfsAccess userHdfs, TableSnapshot table) {
-    if (!userHdfs.user().isEmpty() && table.kind() == TableKind.MANAGED_TABLE) {
+  private void requireNoMoveByMetastore(HdfsAccess userHdfs, TableSnapshot table) {
+    if (userHdfs.user().isEmpty() || table.kind() != TableKind.MANAGED_TABLE) {
+      return;
+    }
+    MetastoreVersion version = catalog.metastore().version();
+    if (version == MetastoreVersion.HIVE_4
+        || (version.isBefore(MetastoreVersion.HIVE_2_3) && !hasDefaultLocation(table))) {
       throw ImpersonationErrors.metastoreWouldMoveFiles("PARTITION … RENAME TO", table.name());
     }
+  }
+
+  private boolean hasDefaultLocation(TableSnapshot table) {
+    return catalog.metastore().database(table.name().database()).stream()
+        .map(database -> new Path(hdfs.qualify(database.location()), table.name().table()))
+        .anyMatch(hdfs.qualify(table.location())::equals);
   }
 
   /**

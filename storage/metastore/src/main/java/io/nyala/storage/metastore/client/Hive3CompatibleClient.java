@@ -55,16 +55,10 @@ import org.apache.thrift.protocol.TProtocol;
  */
 final class Hive3CompatibleClient extends Hive2CompatibleClient {
   private static final String GET_DATABASE_METHOD = "get_database_req";
-  private static final String GET_PARTITIONS_BY_NAMES_METHOD = "get_partitions_by_names_req";
 
   /** Finds the value of {@code metastore.limit.partition.request} in Hive's refusal. */
   private static final Pattern PARTITION_LIMIT =
       Pattern.compile("exceeds limit \\(=([1-9]\\d{0,8})\\)");
-
-  /** A well-formed partition name that selects nothing, for calls that only probe the server. */
-  private static final String NO_PARTITION = "none=none";
-
-  private boolean hasAskedForPartitions;
 
   Hive3CompatibleClient(TProtocol protocol, ServerProfile profile) {
     super(protocol, profile);
@@ -147,7 +141,7 @@ final class Hive3CompatibleClient extends Hive2CompatibleClient {
     try {
       result =
           callWithFallback(
-              GET_PARTITIONS_BY_NAMES_METHOD,
+              "get_partitions_by_names_req",
               () -> super.get_partitions_by_names_req(request),
               () ->
                   new GetPartitionsByNamesResult(
@@ -164,7 +158,6 @@ final class Hive3CompatibleClient extends Hive2CompatibleClient {
         result.getPartitions().addAll(get_partitions_by_names_req(part).getPartitions());
       }
     }
-    hasAskedForPartitions = true;
     return result;
   }
 
@@ -215,29 +208,14 @@ final class Hive3CompatibleClient extends Hive2CompatibleClient {
     boolean renamed =
         !name.equalsIgnoreCase(table.getTableName())
             || !database.equalsIgnoreCase(table.getDbName());
-    if (renamed && table.getPartitionKeysSize() > 0) {
-      List<String> partitions = get_partition_names(database, name, (short) -1);
-      if (!partitions.isEmpty() && isHive3(database, name, partitions.get(0))) {
-        for (String partition : partitions) {
-          removeColumnStatistics(database, name, partition);
-        }
+    if (renamed
+        && table.getPartitionKeysSize() > 0
+        && version().isBefore(MetastoreVersion.HIVE_4)) {
+      for (String partition : get_partition_names(database, name, (short) -1)) {
+        removeColumnStatistics(database, name, partition);
       }
     }
     super.alter_table_with_environment_context(database, name, table, context);
-  }
-
-  /** Returns whether the server is Hive 3 or older. May ask it about the given table. */
-  boolean isHive3(String database, String table) throws TException {
-    return hasAskedForPartitions
-        ? profile.unknownCalls.contains(GET_PARTITIONS_BY_NAMES_METHOD)
-        : isHive3(database, table, NO_PARTITION);
-  }
-
-  private boolean isHive3(String database, String table, String partition) throws TException {
-    GetPartitionsByNamesRequest request = new GetPartitionsByNamesRequest(database, table);
-    request.setNames(List.of(partition));
-    GetPartitionsByNamesResult unused = get_partitions_by_names_req(request);
-    return profile.unknownCalls.contains(GET_PARTITIONS_BY_NAMES_METHOD);
   }
 
   /** Deletes the statistics of all columns. For Hive 4.2, the older calls need a column's name. */

@@ -7,6 +7,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep;
+import io.nyala.storage.metastore.model.MetastoreVersion;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
 import io.nyala.storage.metastore.store.AlterOptions;
 import io.nyala.storage.metastore.store.AlterOptions.Flag;
@@ -324,7 +325,7 @@ final class ThriftChanges {
 
     @Override
     EntryRead<List<Partition>> read(Hive3CompatibleClient connection) throws TException {
-      return connection.isHive3(table.database(), table.table())
+      return connection.version().isBefore(MetastoreVersion.HIVE_4)
           ? new EntryRead<>(
               c -> c.send_get_partitions_by_names(table.database(), table.table(), names),
               ThriftHiveMetastore.Client::recv_get_partitions_by_names)

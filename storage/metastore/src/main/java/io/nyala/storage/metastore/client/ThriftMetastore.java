@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hive.metastore.api.AddPartitionsRequest;
 import org.apache.hadoop.hive.metastore.api.AggrStats;
@@ -515,6 +516,16 @@ public final class ThriftMetastore implements Metastore {
     String key = "hive.metastore.disallow.incompatible.col.type.changes";
     return !"false"
         .equalsIgnoreCase(client.callIdempotent("get a setting", c -> c.getMetaConf(key)));
+  }
+
+  @Override
+  public boolean hasPlainManagedTables() {
+    // With one of these settings, Hive 3 refuses such a table or makes it transactional.
+    return version().isBefore(MetastoreVersion.HIVE_3)
+        || (version() == MetastoreVersion.HIVE_3
+            && Stream.of("metastore.strict.managed.tables", "metastore.create.as.acid")
+                .map(key -> client.callIdempotent("get " + key, c -> c.get_config_value(key, "")))
+                .noneMatch(Boolean::parseBoolean));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.nyala.storage.metastore.edit;
 import static io.nyala.storage.metastore.model.MetastoreObjects.nameOf;
 
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -102,10 +103,9 @@ public final class CatalogEditor {
   }
 
   /**
-   * Creates a table as Hive 4 does. Transactional tables, and temporary tables without the keyword
-   * EXTERNAL, are managed tables. All others become external tables. An external table that is
-   * created without the keyword EXTERNAL gets the parameter {@code external.table.purge}, so that
-   * DROP TABLE deletes its files.
+   * Creates a table as the site's Hive does, so that its DROP TABLE deletes the files too. With
+   * Hive 4, a plain table without the keyword EXTERNAL becomes an external one with the parameter
+   * {@code external.table.purge}. Earlier versions ignore that parameter, and get a managed table.
    *
    * @return false if the table exists already and {@code ifNotExists} is true
    * @throws NyalaException TABLE_EXISTS if the table exists already and {@code ifNotExists} is
@@ -113,8 +113,7 @@ public final class CatalogEditor {
    */
   public boolean createTable(NewTable newTable, boolean ifNotExists) {
     boolean transactional = TransactionalType.of(newTable.parameters()) != TransactionalType.NONE;
-    boolean managed =
-        transactional || (TemporaryMetastore.isTemporary(newTable.name()) && !newTable.external());
+    boolean managed = transactional || (!newTable.external() && isStoredAsManaged(newTable));
     Map<String, String> parameters = new HashMap<>(newTable.parameters());
     // Earlier versions ignore this property, and assume the first hash function.
     boolean hasOldHash =
@@ -139,6 +138,15 @@ public final class CatalogEditor {
             : createWithDirectory(table, ifNotExists);
     catalog.invalidate(newTable.name());
     return wasCreated;
+  }
+
+  private boolean isStoredAsManaged(NewTable table) {
+    Map<String, String> parameters = table.parameters();
+    return TemporaryMetastore.isTemporary(table.name())
+        || (Boolean.parseBoolean(parameters.getOrDefault("external.table.purge", "true"))
+            && !parameters.containsKey(EXTERNAL_PARAMETER)
+            && !parameters.containsKey(RemoteTableKind.HANDLER_PARAMETER)
+            && catalog.router().metastore().hasPlainManagedTables());
   }
 
   /** Ends the unfinished drops of a table, so that a new table finds none of its files. */

@@ -51,6 +51,9 @@ public interface Metastore extends CatalogStore, AutoCloseable {
   /** Returns whether the metastore refuses a column type that is incompatible with the old one. */
   boolean comparesColumnTypes();
 
+  /** Returns whether the Hive of this metastore stores a plain CREATE TABLE as a managed table. */
+  boolean hasPlainManagedTables();
+
   /** Replaces the record of the tables that a materialized view has read. */
   void storeViewSources(TableName view, CreationMetadata sources);
 
