@@ -275,7 +275,7 @@ public final class CoordinatorStorage implements AutoCloseable {
             acidWriterTransactions,
             tableMarks,
             new UnfinishedCommits(writeTransactions, deferredDeletions),
-            new TableCreationRollback.Factory(catalog, catalogEditor, hdfs));
+            new TableCreationRollback.Factory(catalog, catalogEditor, tableEditor, hdfs));
     this.files =
         new FileServices(
             hdfs,

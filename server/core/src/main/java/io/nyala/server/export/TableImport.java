@@ -150,8 +150,8 @@ final class TableImport {
                   () -> definition.location().stream().toList(),
                   () -> {
                     boolean unused =
-                        cancellation.runUndoableChange(
-                            () -> editorFor(name).createTable(definition, false));
+                        cancellation.runUndoableChange(() ->
+                            editorFor(name).createTable(rollback.markUnfilled(definition), false));
                   });
           boolean succeeded = false;
           try {
@@ -165,8 +165,12 @@ final class TableImport {
               editorFor(name)
                   .addPartitionsAtomically(table, toNewPartitions(source.partitions()), false);
             }
+            rollback.publish(name);
             succeeded = true;
           } finally {
+            if (hasRowsOfOtherWriters) {
+              rollback.publish(name);
+            }
             mayHaveLeftChanges =
                 succeeded
                     || hasRowsOfOtherWriters

@@ -198,8 +198,7 @@ final class MaterializedViews {
         .createAndFill(
             storageTable,
             rollbacks.create(hdfsUser, source.queryId()),
-            () ->
-                store.create(storageTable, definition, create.definition().ifNotExists(), hdfsUser),
+            marked -> store.create(marked, definition, create.definition().ifNotExists(), hdfsUser),
             cancellation ->
                 recordBuild(
                     storageTable.name(),

@@ -600,7 +600,7 @@ final class QueryBasedStatements {
         .createAndFill(
             table,
             commits.rollbacks().create(hdfsUser, source.queryId()),
-            () -> editor.asUser(hdfsUser).createTable(table, create.table().ifNotExists()),
+            marked -> editor.asUser(hdfsUser).createTable(marked, create.table().ifNotExists()),
             unused ->
                 catalogStatements
                     .tableStatements()

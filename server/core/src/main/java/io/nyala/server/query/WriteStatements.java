@@ -54,6 +54,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Creates the executable statements that write the rows of queries. */
@@ -454,14 +455,14 @@ record WriteStatements(
   CompiledStatement createAndFill(
       NewTable newTable,
       TableCreationRollback rollback,
-      Supplier<Boolean> create,
+      Predicate<NewTable> create,
       Consumer<CancellationToken> afterWrite,
       WriteSource source) {
     return retryableStatement(
         runner.privilegeCheck(List.of(source)),
         (cancellation, commitPoint) -> {
           ChangeGate.current().recordAndAuthorize(rollback.describeProvisionalTable(newTable));
-          if (!cancellation.runUndoableChange(create)) {
+          if (!cancellation.runUndoableChange(() -> create.test(rollback.markUnfilled(newTable)))) {
             return 0;
           }
           boolean succeeded = false;
@@ -476,6 +477,7 @@ record WriteStatements(
             long rows =
                 runner.write(List.of(new PlannedWrite(target, source)), cancellation, commitPoint);
             afterWrite.accept(cancellation);
+            rollback.publish(newTable.name());
             succeeded = true;
             return rows;
           } finally {

@@ -10,12 +10,18 @@ import io.nyala.storage.hdfs.DirectoryOwner;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.UserFiles;
 import io.nyala.storage.metastore.edit.CatalogEditor;
+import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.model.NewTable;
+import io.nyala.storage.metastore.source.TemporaryMetastore;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
 import io.nyala.storage.snapshot.Catalog;
+import io.nyala.storage.snapshot.UnfilledTable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.LocatedFileStatus;
@@ -25,34 +31,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops a new table after the statement that created it has failed. The directory of a
- * non-transactional table may hold files that the statement did not write. These files are kept,
- * even if DROP TABLE would delete them. The methods block on calls to the metastore and the
- * NameNode.
+ * Keeps other statements from using a new table until its statement has filled it, and drops the
+ * table if that statement fails. The directory of a non-transactional table may hold files that the
+ * statement did not write. These files are kept, even if DROP TABLE would delete them. The methods
+ * block on calls to the metastore and the NameNode.
  */
 public final class TableCreationRollback {
   private static final Logger LOG = LoggerFactory.getLogger(TableCreationRollback.class);
 
   private final Catalog catalog;
   private final CatalogEditor editor;
+  private final TableEditor tableEditor;
   private final HdfsAccess hdfs;
   private final String queryId;
 
   /** Creates the rollback of each statement. */
-  public record Factory(Catalog catalog, CatalogEditor editor, HdfsAccess hdfs) {
+  public record Factory(
+      Catalog catalog, CatalogEditor editor, TableEditor tableEditor, HdfsAccess hdfs) {
     /**
      * @param hdfsUser the HDFS user who creates the table; empty for Nyala's own user
      * @param queryId id of the statement, which is part of the names of its files
      */
     public TableCreationRollback create(String hdfsUser, String queryId) {
       return new TableCreationRollback(
-          catalog, editor.asUser(hdfsUser), hdfs.asUser(hdfsUser), queryId);
+          catalog, editor.asUser(hdfsUser), tableEditor, hdfs.asUser(hdfsUser), queryId);
     }
   }
 
-  TableCreationRollback(Catalog catalog, CatalogEditor editor, HdfsAccess hdfs, String queryId) {
+  TableCreationRollback(
+      Catalog catalog,
+      CatalogEditor editor,
+      TableEditor tableEditor,
+      HdfsAccess hdfs,
+      String queryId) {
     this.catalog = catalog;
     this.editor = editor;
+    this.tableEditor = tableEditor;
     this.hdfs = hdfs;
     this.queryId = queryId;
   }
@@ -68,6 +82,26 @@ public final class TableCreationRollback {
         hdfs.user(),
         queryId,
         Boolean.toString(table.location().isPresent()));
+  }
+
+  /** Returns the definition with the mark that closes the table until {@link #publish}. */
+  public NewTable markUnfilled(NewTable table) {
+    if (TemporaryMetastore.isTemporary(table.name())) {
+      return table;
+    }
+    Map<String, String> parameters = new HashMap<>(table.parameters());
+    parameters.put(UnfilledTable.PARAMETER, queryId);
+    return table.withParameters(parameters);
+  }
+
+  /** Opens the table to other statements. Does nothing if it lacks the mark of this statement. */
+  public void publish(TableName name) {
+    catalog.metastore().invalidate(name);
+    if (catalog.metastore().table(name).stream()
+        .anyMatch(table -> queryId.equals(table.parameters().get(UnfilledTable.PARAMETER)))) {
+      tableEditor.alterParameters(
+          name, "", Collections.singletonMap(UnfilledTable.PARAMETER, null));
+    }
   }
 
   /**

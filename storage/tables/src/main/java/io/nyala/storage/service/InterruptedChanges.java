@@ -4,6 +4,7 @@ import io.nyala.spi.session.ChangeStep;
 import io.nyala.spi.session.ChangeStep.Effect;
 import io.nyala.storage.commit.DirectoryMoves;
 import io.nyala.storage.commit.InterruptedWrites;
+import io.nyala.storage.commit.TableCreationRollback;
 import io.nyala.storage.commit.log.OutcomeNotes;
 import io.nyala.storage.metastore.lock.AbandonedLockSweeper;
 import io.nyala.storage.metastore.store.Metastore;
@@ -92,10 +93,19 @@ public record InterruptedChanges(
    * the table or some of its files may remain.
    */
   public boolean dropProvisionalTable(ChangeStep creationIntent) {
+    return rollbackOf(creationIntent)
+        .undo(creationIntent.object(), Boolean.parseBoolean(creationIntent.evidence().get(2)));
+  }
+
+  /** Opens the table of a {@link ChangeStep.Kind#PROVISIONAL_TABLE} step to other statements. */
+  public void publishProvisionalTable(ChangeStep creationIntent) {
+    rollbackOf(creationIntent).publish(creationIntent.object());
+  }
+
+  private TableCreationRollback rollbackOf(ChangeStep creationIntent) {
     return commits
         .rollbacks()
-        .create(creationIntent.evidence().get(0), creationIntent.evidence().get(1))
-        .undo(creationIntent.object(), Boolean.parseBoolean(creationIntent.evidence().get(2)));
+        .create(creationIntent.evidence().get(0), creationIntent.evidence().get(1));
   }
 
   /**

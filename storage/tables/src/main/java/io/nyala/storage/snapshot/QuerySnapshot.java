@@ -188,10 +188,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
    * saw. The id is 0 if no such table existed.
    */
   public Map<TableName, Long> tableSnapshotIds() {
-    Map<TableName, Long> snapshotIds = new HashMap<>();
-    List.copyOf(pinnedTables.keySet())
-        .forEach(name -> snapshotIds.put(name, snapshotIdOrZero(table(name))));
-    return snapshotIds;
+    return List.copyOf(pinnedTables.keySet()).stream()
+        .collect(Collectors.toMap(name -> name, name -> snapshotIdOrZero(table(name))));
   }
 
   /**
@@ -264,12 +262,14 @@ public final class QuerySnapshot implements CatalogSnapshot {
 
   @Override
   public void requireReadable(TableSnapshot table) {
+    UnfilledTable.requireFilled(table);
     pinnedTable(table).requireReadable();
     pinnedKindOf(table).requireReadable(table);
   }
 
   @Override
   public void requireWritable(TableSnapshot table) {
+    UnfilledTable.requireFilled(table);
     ForeignObjects.requireWritable(table);
     pinnedKindOf(table).requireWritable(table);
     pinnedTable(table).requireWritable();

@@ -22,6 +22,7 @@ import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.SharingMark;
 import io.nyala.storage.metastore.source.TemporaryMetastore;
 import io.nyala.storage.metastore.statistics.StatisticsParameters;
+import io.nyala.storage.snapshot.UnfilledTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -50,6 +51,7 @@ public final class CreateTableText {
           "comment",
           RemoteTableKind.HANDLER_PARAMETER,
           FormatChange.STAMP_PARAMETER,
+          UnfilledTable.PARAMETER,
           Materialization.VIEW_AUTHOR_PARAMETER,
           Materialization.BUILD_PARAMETER);
 

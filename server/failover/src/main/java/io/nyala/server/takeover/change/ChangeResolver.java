@@ -133,7 +133,7 @@ record ChangeResolver(
 
   /**
    * Returns the effect of a CREATE TABLE AS. The statement has taken effect only if its rows were
-   * committed and it did not drop the table afterwards.
+   * committed and it did not drop the table afterwards. Its table is then opened to others.
    */
   private Effect resolveCreateTableAs(List<ChangeStep> steps) {
     Effect effect = Effect.NOT_APPLIED;
@@ -144,6 +144,14 @@ record ChangeResolver(
         effect = interruptedChanges.determineEffect(step);
       } else if (step.kind() == Kind.TABLE_DROPPED) {
         effect = Effect.NOT_APPLIED;
+      }
+    }
+    for (ChangeStep step : steps) {
+      // If no record of the commit is left, its files show that it was made.
+      if (step.kind() == Kind.PROVISIONAL_TABLE
+          && (effect == Effect.APPLIED
+              || (effect == Effect.UNKNOWN && interruptedChanges.hasVisibleFiles(step)))) {
+        interruptedChanges.publishProvisionalTable(step);
       }
     }
     return effect;
@@ -189,6 +197,7 @@ record ChangeResolver(
               "The table {} of an unfinished CREATE TABLE AS is not dropped, because it contains"
                   + " files",
               step.object());
+          interruptedChanges.publishProvisionalTable(provisionalTableStep);
         } else if (!interruptedChanges.dropProvisionalTable(provisionalTableStep)) {
           throw ChangeErrors.unknownOutcome(
               "it has created the table " + step.object() + ", and that table cannot be dropped");
