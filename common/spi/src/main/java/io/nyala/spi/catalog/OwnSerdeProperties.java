@@ -42,15 +42,14 @@ public final class OwnSerdeProperties {
   public static Map<String, String> marks(StorageFormat own, Map<String, String> tableParameters) {
     Map<String, String> marks = new HashMap<>();
     own.serdeProperties()
-        .forEach(
-            (key, value) -> {
-              if (!tableParameters.getOrDefault(key, value).equals(value)
-                  && !StorageFormat.TABLE_WIDE_KEYS.contains(key)
-                  && !StorageFormat.isPathKey(key)
-                  && !SELF_DESCRIBING.contains(own.kind())) {
-                marks.put(MARK + key, value);
-              }
-            });
+        .forEach((key, value) -> {
+          if (!tableParameters.getOrDefault(key, value).equals(value)
+              && !StorageFormat.TABLE_WIDE_KEYS.contains(key)
+              && !StorageFormat.isPathKey(key)
+              && !SELF_DESCRIBING.contains(own.kind())) {
+            marks.put(MARK + key, value);
+          }
+        });
     return marks;
   }
 
@@ -120,8 +119,8 @@ public final class OwnSerdeProperties {
           "Column "
               + column
               + " has another name in a JSON partition, so users with a row filter, a mask or a"
-              + " denied column cannot read it there. Ask the table's owner to rewrite the"
-              + " partition with INSERT OVERWRITE, and then to rename its column with ALTER TABLE … PARTITION … CHANGE");
+              + " denied column cannot read it there. Ask the table's owner to copy the"
+              + " partition's rows to another table, to drop it, and to insert them again");
     }
   }
 

@@ -1,6 +1,7 @@
 package io.nyala.inprocess.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.inprocess.secrecy.StatementOutcome;
@@ -139,5 +140,26 @@ public final class DatabaseLab implements AutoCloseable {
   public void close() throws SQLException {
     server.close();
     database.close();
+  }
+
+  /** Inserts times into columns that keep fewer digits, of the database's type for timestamps. */
+  void assertTimesAreKeptOrRefused(String type) throws Exception {
+    execute(
+        "CREATE TABLE moments (a %s(0), b %1$s(3), c %1$s(3), d date, e time(1))".formatted(type));
+    define("moments", "(a timestamp, b timestamp, c string, d timestamp, e string)");
+    for (String value :
+        List.of(
+            "a) VALUES ('2026-01-02 23:59:59.5'",
+            "b) VALUES ('2026-01-02 03:04:05.6785'",
+            "c) VALUES ('2026-01-02 03:04:05.6785'",
+            "d) VALUES ('2026-01-02 03:00:00'",
+            "e) VALUES ('03:04:05.25'")) {
+      assertThatThrownBy(() -> run("INSERT INTO moments (" + value + ")"))
+          .hasMessageContaining("a time in column " + value.charAt(0) + " is finer");
+    }
+    run(
+        "INSERT INTO moments VALUES ('2026-01-02 23:59:59', '2026-01-02 03:04:05.678', '2026-01-02 03:04:05.678000', '2026-01-02 00:00:00', '03:04:05.20')");
+    assertThat(run("SELECT cast(b AS string), c, e FROM moments"))
+        .isEqualTo("[[2026-01-02 03:04:05.678, 2026-01-02 03:04:05.678, 03:04:05.2]]");
   }
 }

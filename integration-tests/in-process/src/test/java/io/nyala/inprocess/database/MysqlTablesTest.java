@@ -122,6 +122,12 @@ class MysqlTablesTest {
 
   @ParameterizedTest
   @EnumSource
+  void insertRefusesTimesThatTheDatabaseWouldRound(AddOn driver) throws Exception {
+    LABS.get(driver).assertTimesAreKeptOrRefused("datetime");
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void allTypesAreDerivedReadAndWrittenBack(AddOn driver) throws Exception {
     DatabaseLab lab = LABS.get(driver);
     lab.execute(
@@ -183,9 +189,8 @@ class MysqlTablesTest {
             "column 'state'",
             "no_rollback VALUES (1)",
             "InnoDB")
-        .forEach(
-            (sql, error) ->
-                assertThat(lab.admin.ask("INSERT INTO " + sql).error()).contains(error));
+        .forEach((sql, error) ->
+            assertThat(lab.admin.ask("INSERT INTO " + sql).error()).contains(error));
     assertThat(lab.column("SELECT id FROM orders ORDER BY id")).containsExactly("1", "2");
     assertThat(lab.column("SHOW TABLES LIKE 'nyala%'")).isEmpty();
     assertThat(

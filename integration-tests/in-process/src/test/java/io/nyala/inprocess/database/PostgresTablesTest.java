@@ -565,6 +565,16 @@ class PostgresTablesTest {
   }
 
   @Test
+  void insertRefusesTimesThatTheDatabaseWouldRound() throws Exception {
+    lab.assertTimesAreKeptOrRefused("timestamp");
+    lab.execute("CREATE TABLE instants (a timestamptz)");
+    lab.define("instants", "");
+    String insert = "INSERT INTO instants VALUES ('2026-01-02 03:04:05.123456%s')";
+    assertThat(error(insert.formatted("7"))).contains("finer than");
+    lab.run(insert.formatted(""));
+  }
+
+  @Test
   void aCommitThatTheDatabaseDoesNotConfirmHasAnUnknownOutcome() throws Exception {
     lab.execute(
         "CREATE TABLE cut (id int)",

@@ -82,6 +82,10 @@ final class KeptValuesTest {
           "create external table %s (id int, v %s) stored as %s tblproperties ('external.table.purge'='true')"
               .formatted(table, stored, path.split(" ", -1)[0]));
       String insert = "insert into %s select 1, %s".formatted(table, value);
+      if (path.equals("avro") && value.contains(".123456789")) {
+        assertThat(SQL.error(insert)).contains("finer than the milliseconds");
+        continue;
+      }
       SQL.run(insert);
       SQL.run(insert);
       String alter = "alter table " + table + " ";

@@ -62,6 +62,18 @@ class KafkaWriteTest {
   }
 
   @Test
+  void valuesThatWouldComeBackChangedAreRefused() throws Exception {
+    String serde = "'kafka.serde.class'='org.apache.hadoop.hive.serde2.%s'";
+    lab.create("split", 1, "(s string, t string)", serde.formatted("lazy.LazySimpleSerDe"));
+    lab.create("emptied", 1, "(s string, t string)", serde.formatted("OpenCSVSerde"));
+    lab.create("cut", 1, "(t timestamp)", serde.formatted("avro.AvroSerDe"));
+    assertThat(lab.ask("insert into split (s) values ('a\\001b')").error()).contains("delimiter");
+    assertThat(lab.ask("insert into emptied (s) values ('a')").error()).contains("coalesce");
+    assertThat(lab.ask("insert into cut (t) values ('2026-01-02 03:04:05.0001')").error())
+        .contains("milliseconds");
+  }
+
+  @Test
   void anExactlyOnceInsertIsAllOrNothing() throws Exception {
     lab.create(
         "once",

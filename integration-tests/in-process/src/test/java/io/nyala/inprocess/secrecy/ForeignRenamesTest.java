@@ -123,9 +123,8 @@ final class ForeignRenamesTest {
         .doesNotContain("secret");
     lab.run(
         "admin",
-        "insert overwrite table renamed partition (p = 1) values ('secret', 'open')",
-        "alter table renamed partition (p = 1) change a d string",
-        "alter table renamed partition (p = 1) change b c string");
+        "alter table renamed drop partition (p = 1)",
+        "insert overwrite table renamed partition (p = 1) values ('secret', 'open')");
     assertThat(read("renamed")).contains("open").doesNotContain("secret");
   }
 

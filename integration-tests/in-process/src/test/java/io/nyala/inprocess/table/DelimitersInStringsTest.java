@@ -1,11 +1,14 @@
 package io.nyala.inprocess.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.PATH;
 
 import io.nyala.inprocess.secrecy.LocalServer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +69,42 @@ final class DelimitersInStringsTest {
             assertThat(admin.rows("select s from " + table.replace("(s)", "")))
                 .isEqualTo("[[" + value + "]]");
           });
+    }
+  }
+
+  @Test
+  void openCsvTakesNullOnlyIfTheTableSaysThatItIsEmpty() throws Exception {
+    try (LocalServer server = new LocalServer(directory, List.of("default"))) {
+      AdminSession admin = new AdminSession(server);
+      admin.run(
+          "create table csv (a string, b string) row format serde 'org.apache.hadoop.hive.serde2.OpenCSVSerde'");
+      assertThat(admin.error("insert into csv (a) values ('x')")).contains("coalesce");
+      admin.run(
+          "alter table csv set tblproperties ('serialization.null.format' = '')",
+          "insert into csv (a) values ('y')");
+      assertThat(admin.rows("select a, length(b) from csv")).isEqualTo("[[y, 0]]");
+    }
+  }
+
+  @Test
+  void aDirectoryTakesDelimitersOnlyInQuotesOrInItsOnlyColumn() throws Exception {
+    try (LocalServer server = new LocalServer(directory, List.of("default"))) {
+      AdminSession admin = new AdminSession(server);
+      Path output = directory.resolve("output");
+      String insert =
+          "insert overwrite directory 'file:%s' row format delimited fields terminated by ',' select "
+              .formatted(output);
+      for (String refused : List.of("'a,b', 1", "1, 'a\\nb'")) {
+        assertThat(admin.error(insert + refused)).contains("directory", "several rows or fields");
+      }
+      for (var each : Map.of("'\"a,b\"', 1", "\"a,b\",1\n", "'a,b'", "a,b\n").entrySet()) {
+        admin.run(insert + each.getKey());
+        try (Stream<Path> files = Files.list(output)) {
+          assertThat(files.filter(file -> !file.getFileName().toString().startsWith(".")))
+              .singleElement(PATH)
+              .hasContent(each.getValue());
+        }
+      }
     }
   }
 }

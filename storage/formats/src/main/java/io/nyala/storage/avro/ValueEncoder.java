@@ -149,7 +149,8 @@ final class ValueEncoder {
   /**
    * Appends a value.
    *
-   * @throws NyalaException CONSTRAINT_VIOLATED if the schema does not allow the value
+   * @throws NyalaException CONSTRAINT_VIOLATED if the schema does not allow the value;
+   *     VALUE_NOT_REPRESENTABLE if a time would be cut
    */
   void write(FlatVector values, int position) {
     if (values.isNull(position)) {
@@ -230,6 +231,12 @@ final class ValueEncoder {
       if (timeEncoding == TimeEncoding.ICEBERG) {
         return IcebergField.toEpochMicrosOrNanos(
             times.seconds()[position], times.nanos()[position], isNanosecondTimestamp);
+      }
+      if (times.nanos()[position] % 1_000_000 != 0) {
+        throw new NyalaException(
+            ErrorCode.VALUE_NOT_REPRESENTABLE,
+            "A value of %s is finer than the milliseconds that Avro stores. Cut it with date_trunc('milliseconds', …), or use ORC or Parquet"
+                .formatted(columnPath));
       }
       if (zone != null) {
         CalendarCutoffs.requireInHybridCalendar(Math.floorDiv(times.seconds()[position], 86_400L));

@@ -9,31 +9,27 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
 /**
- * Writes lines for OpenCSVSerde, whose columns are all STRING. Every value is quoted. NULL is
- * written as an empty field, which is read back as an empty string. Quote and escape characters in
- * a value are doubled, so that all readers return the original value. Hive's own writer does not
- * double these characters, so readers lose them in files that Hive wrote. If the table has no quote
- * character, values are written unchanged.
+ * Writes lines for OpenCSVSerde, whose columns are all STRING. Every value is quoted. NULL is read
+ * back as an empty string, so it is written only if the table accepts that. Quote and escape
+ * characters in a value are doubled, so that all readers return the original value. Hive's own
+ * writer does not double these characters, so readers lose them in files that Hive wrote. If the
+ * table has no quote character, values are written unchanged.
  */
 public final class CsvFileWriter extends LineFileWriter {
 
   private final byte separator;
   private final byte quote;
   private final byte escape;
-  private final TextStorabilityCheck lineBreaks;
+  private final TextStorabilityCheck check;
 
   /**
    * Creates a writer.
    *
    * @param storage storage format, merged with the table properties
    */
-  CsvFileWriter(LineOutput lines, StorageFormat storage) {
-    this(lines, storage, new TextStorabilityCheck());
-  }
-
-  private CsvFileWriter(LineOutput lines, StorageFormat storage, TextStorabilityCheck lineBreaks) {
+  CsvFileWriter(LineOutput lines, StorageFormat storage, TextStorabilityCheck check) {
     super(lines, storage);
-    this.lineBreaks = lineBreaks;
+    this.check = check;
     this.separator = CsvLineSplitter.separator(storage);
     this.quote = CsvLineSplitter.quote(storage);
     this.escape = CsvLineSplitter.escape(storage);
@@ -59,10 +55,11 @@ public final class CsvFileWriter extends LineFileWriter {
 
   private void writeValue(BytesVector values, int position) throws IOException {
     if (values.isNull(position)) {
+      check.requireNullStorable();
       return;
     }
     int start = values.starts()[position];
-    lineBreaks.require(values.data(), start, start + values.lengths()[position], 0);
+    check.require(values.data(), start, start + values.lengths()[position], 0);
     if (quote == 0) {
       out.write(values.data(), start, values.lengths()[position]);
       return;

@@ -8,7 +8,7 @@ import io.nyala.storage.format.ColumnView;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.function.Function;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
@@ -19,45 +19,33 @@ public final class TextFileWriter extends LineFileWriter {
   private final TextValueWriter lastValueWriter;
   private final List<DataType> columnTypes;
 
-  TextFileWriter(LineOutput lines, StorageFormat storage, TextLayout layout, List<DataType> types) {
-    this(lines, storage, layout, types, Optional.empty());
-  }
-
-  private TextFileWriter(
+  /**
+   * Creates a writer.
+   *
+   * @param checks returns the check of a column, given whether it takes the rest of its line
+   */
+  TextFileWriter(
       LineOutput lines,
       StorageFormat storage,
-      TextLayout layout,
-      List<DataType> types,
-      Optional<WriteSpec> file) {
+      List<Column> columns,
+      Function<Boolean, TextStorabilityCheck> checks) {
     super(lines, storage);
+    TextLayout layout = TextLayout.of(storage);
     this.delimiter =
         Objects.requireNonNullElse(layout.fieldDelimiter(), new byte[] {layout.separator()});
-    this.valueWriter = valueWriter(layout, file, false);
-    this.lastValueWriter = valueWriter(layout, file, layout.lastColumnTakesRest());
-    this.columnTypes = types;
-  }
-
-  private TextValueWriter valueWriter(
-      TextLayout layout, Optional<WriteSpec> file, boolean takesRest) {
-    return new TextValueWriter(
-        layout,
-        out,
-        file.map(write -> TextStorabilityCheck.of(write, takesRest))
-            .orElseGet(TextStorabilityCheck::new));
+    this.valueWriter = new TextValueWriter(layout, out, checks.apply(false));
+    this.lastValueWriter =
+        new TextValueWriter(layout, out, checks.apply(layout.lastColumnTakesRest()));
+    this.columnTypes = columns.stream().map(Column::type).toList();
   }
 
   /** Creates a writer for a text file, or for a sequence file if the table has that format. */
   public static TextFileWriter create(FileSystem fileSystem, WriteSpec write, Path path)
       throws IOException {
     StorageFormat storage = write.storage().withTableParameters(write.tableParameters());
-    TextLayout layout = TextLayout.of(storage);
     LineOutput lines = LineOutput.create(fileSystem, write, path, "");
     return new TextFileWriter(
-        lines,
-        storage,
-        layout,
-        write.columns().stream().map(Column::type).toList(),
-        Optional.of(write));
+        lines, storage, write.columns(), takesRest -> TextStorabilityCheck.of(write, takesRest));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.nyala.storage.text;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.vector.Vector;
 import io.nyala.storage.format.ByteOutputBuffer;
@@ -61,19 +62,22 @@ public final class TextRecords {
   }
 
   /** Creates an encoder for rows with the given columns. */
-  public static RecordEncoder encoder(List<Column> columns, StorageFormat storage) {
+  public static RecordEncoder encoder(
+      TableName table, List<Column> columns, StorageFormat storage) {
     ByteOutputBuffer buffer = new ByteOutputBuffer();
     LineOutput output = LineOutput.forMessages(buffer);
     LineFileWriter writer =
         switch (storage.kind()) {
           case JSON -> new JsonFileWriter(output, storage, columns);
-          case CSV -> new CsvFileWriter(output, storage);
+          case CSV ->
+              new CsvFileWriter(
+                  output, storage, TextStorabilityCheck.ofMessages(table, storage, false));
           default ->
               new TextFileWriter(
                   output,
                   storage,
-                  TextLayout.of(storage),
-                  columns.stream().map(Column::type).toList());
+                  columns,
+                  takesRest -> TextStorabilityCheck.ofMessages(table, storage, takesRest));
         };
     int[] oneRow = new int[1];
     return (values, row) -> {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.StorageFormat.Kind;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.WriteSpec;
@@ -34,25 +35,27 @@ public final class TextStorabilityCheck {
 
   private final List<Delimiter> delimiters = new ArrayList<>();
   private final boolean[] startsDelimiter = new boolean[256];
-  private String table = "";
+  private String target = "";
 
   /** The string that is read back as NULL; null if there is none, or if that is accepted. */
   private byte @Nullable [] nullMarker;
 
+  private boolean writesNullAsEmpty;
+
+  /** Whether a string in double quotes can have delimiters, as in CSV that a query has quoted. */
+  private boolean takesQuoted;
+
   /** The encoder of the table's character set; null for UTF-8, which can encode every character. */
   private @Nullable CharsetEncoder charsetEncoder;
 
-  /** Creates a check that accepts every string. */
-  TextStorabilityCheck() {}
-
   /** Creates a check for a table whose parameters are merged into the SerDe properties. */
   public TextStorabilityCheck(StorageFormat format) {
-    this(format, true);
+    this(ofFiles(format), true, true);
   }
 
-  private TextStorabilityCheck(StorageFormat stored, boolean endsAtFieldDelimiter) {
-    Kind kind = FileFormat.kindOf(stored.inputFormat(), stored.serdeLibrary());
-    StorageFormat format = stored.withKind(kind);
+  private TextStorabilityCheck(
+      StorageFormat format, boolean endsAtFieldDelimiter, boolean endsAtLineBreak) {
+    Kind kind = format.kind();
     boolean usesEscapes = false;
     if (SerdeClasses.rowKindOf(format) == Kind.TEXT
         || format.serdeLibrary().endsWith(".ColumnarSerDe")) {
@@ -70,6 +73,10 @@ public final class TextStorabilityCheck {
     }
     Charset charset = TextEncoding.charsetOf(format);
     charsetEncoder = charset == null ? null : charset.newEncoder();
+    writesNullAsEmpty = SerdeClasses.rowKindOf(format) == Kind.CSV;
+    if (!endsAtLineBreak) {
+      return;
+    }
     byte[] ofRows = TextFiles.recordDelimiter(format);
     if (kind != Kind.SEQUENCE && ofRows.length > 0) {
       add(ofRows, 0);
@@ -81,21 +88,42 @@ public final class TextStorabilityCheck {
 
   /**
    * Returns the check of a writer. The files of INSERT OVERWRITE DIRECTORY have no known reader, so
-   * they take every string. A table that declares its NULL marker says that this text means NULL.
+   * their query can build the format: a single string, or one in quotes, can have delimiters.
    *
    * @param takesRest whether the column takes the rest of its line
    */
   public static TextStorabilityCheck of(WriteSpec write, boolean takesRest) {
-    if (write.table().database().startsWith("/")) {
-      return new TextStorabilityCheck();
+    StorageFormat format = ofFiles(write.storage().withTableParameters(write.tableParameters()));
+    if (!write.table().database().startsWith("/")) {
+      return new TextStorabilityCheck(format, !takesRest, true).forTable(write.table(), format);
     }
-    StorageFormat format = write.storage().withTableParameters(write.tableParameters());
-    TextStorabilityCheck check = new TextStorabilityCheck(format, !takesRest);
-    check.table = write.table().toString();
-    if (format.serdeProperties().containsKey("serialization.null.format")) {
-      check.nullMarker = null;
-    }
+    boolean isWholeLine = write.columns().size() == 1;
+    var check = new TextStorabilityCheck(format, !takesRest && !isWholeLine, !isWholeLine);
+    check.target = "directory";
+    check.takesQuoted = true;
+    check.nullMarker = null;
+    check.writesNullAsEmpty = false;
     return check;
+  }
+
+  private static StorageFormat ofFiles(StorageFormat stored) {
+    return stored.withKind(FileFormat.kindOf(stored.inputFormat(), stored.serdeLibrary()));
+  }
+
+  /** Returns the check for rows that are separate messages, which can have line breaks. */
+  static TextStorabilityCheck ofMessages(TableName table, StorageFormat format, boolean takesRest) {
+    return new TextStorabilityCheck(format, !takesRest, false).forTable(table, format);
+  }
+
+  /** A table that declares its NULL marker says that this text and NULL mean the same. */
+  private TextStorabilityCheck forTable(TableName table, StorageFormat format) {
+    target = "text table " + table;
+    String declared = format.serdeProperties().get("serialization.null.format");
+    if (declared != null) {
+      nullMarker = null;
+      writesNullAsEmpty &= !declared.isEmpty();
+    }
+    return this;
   }
 
   private static byte @Nullable [] unescapedNullMarker(TextLayout layout) {
@@ -146,11 +174,23 @@ public final class TextStorabilityCheck {
   /** Throws NOT_SUPPORTED if the bytes of a string cannot be stored. */
   void require(byte[] data, int start, int end, int level) {
     String reason = whyNotStorable(data, start, end, level);
-    if (reason != null) {
-      throw new NyalaException(
-          ErrorCode.NOT_SUPPORTED,
-          "Cannot write to the text table " + table + ": a string " + reason);
+    if (reason != null
+        && !(takesQuoted && end - start > 1 && data[start] == '"' && data[end - 1] == '"')) {
+      throw refusal("a string " + reason);
     }
+  }
+
+  /** Throws NOT_SUPPORTED if NULL cannot be stored. */
+  void requireNullStorable() {
+    if (writesNullAsEmpty) {
+      throw refusal(
+          "OpenCSVSerde would read a NULL back as an empty string. Write coalesce(value, ''), or set the table property 'serialization.null.format' = '' to accept that");
+    }
+  }
+
+  private NyalaException refusal(String reason) {
+    return new NyalaException(
+        ErrorCode.NOT_SUPPORTED, "Cannot write to the " + target + ": " + reason);
   }
 
   /**

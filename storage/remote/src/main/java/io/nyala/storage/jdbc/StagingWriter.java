@@ -1,6 +1,7 @@
 package io.nyala.storage.jdbc;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.nyala.semantics.value.ByteRange;
 import io.nyala.semantics.value.Int128;
@@ -14,6 +15,7 @@ import io.nyala.spi.source.RemoteWork;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.spi.vector.VectorBatch;
+import io.nyala.storage.jdbc.dialect.DatabaseColumn;
 import io.nyala.storage.jdbc.dialect.DatabaseColumn.Kind;
 import io.nyala.storage.jdbc.dialect.DatabaseDialect;
 import io.nyala.storage.jdbc.dialect.StagingLayout;
@@ -44,10 +46,11 @@ final class StagingWriter implements RemoteWriter {
   private static final Pattern STAGING_COLUMN_IN_MESSAGE =
       Pattern.compile("(?<=(?:column |\\.)['\"`])[cC]([0-9]{1,5})(?=['\"`])");
 
-  /** The digits that these types always keep. Further ones come from their binary form. */
-  private static final MathContext FLOAT_DIGITS = new MathContext(6);
-
+  /** The digits that a DOUBLE always keeps. Further ones come from its binary form. */
   private static final MathContext DOUBLE_DIGITS = new MathContext(15);
+
+  private static final Pattern TIME_OF_DAY =
+      Pattern.compile("(\\d{1,3}):(\\d\\d)(?::(\\d\\d(?:\\.\\d{1,30})?))?");
 
   /** More than the 1,000 digits of PostgreSQL's widest decimal. Parsing takes quadratic time. */
   private static final int MAX_NUMBER_LENGTH = 4_096;
@@ -155,8 +158,7 @@ final class StagingWriter implements RemoteWriter {
     switch (type.kind()) {
       case BOOLEAN -> {
         // PostgreSQL does not convert a boolean to a number.
-        Kind kind = columnKinds.get(index - 1);
-        if (kind == Kind.INTEGER || kind == Kind.DECIMAL) {
+        if (isNumber(index - 1)) {
           statement.setInt(index, view.getLong(row) == 0 ? 0 : 1);
         } else {
           statement.setBoolean(index, view.getLong(row) != 0);
@@ -165,8 +167,12 @@ final class StagingWriter implements RemoteWriter {
       case FLOAT, DOUBLE -> {
         double value = view.getDouble(row);
         if (Double.isFinite(value)) {
-          MathContext digits = type.kind() == TypeKind.FLOAT ? FLOAT_DIGITS : DOUBLE_DIGITS;
-          requireNotRounded(index - 1, () -> new BigDecimal(value, digits));
+          requireNotRounded(
+              index - 1,
+              () ->
+                  type.kind() == TypeKind.FLOAT
+                      ? new BigDecimal(Float.toString((float) value))
+                      : new BigDecimal(value, DOUBLE_DIGITS));
         }
         statement.setDouble(index, value);
       }
@@ -181,6 +187,7 @@ final class StagingWriter implements RemoteWriter {
         view.read(row, reusedBytes);
         String value = reusedBytes.toString();
         requireNotRounded(index - 1, () -> parseNumber(value));
+        requireTimeKept(index - 1, () -> parseSecondOfDay(value));
         dialect.bindInsertedText(statement, index, value);
       }
       case BINARY -> {
@@ -193,6 +200,7 @@ final class StagingWriter implements RemoteWriter {
         LocalDateTime value =
             LocalDateTime.ofEpochSecond(
                 reusedTimestamp.seconds, reusedTimestamp.nanos, ZoneOffset.UTC);
+        requireTimeKept(index - 1, () -> BigDecimal.valueOf(value.toLocalTime().toNanoOfDay(), 9));
         dialect.bindDateTime(
             statement,
             index,
@@ -204,7 +212,7 @@ final class StagingWriter implements RemoteWriter {
 
   /** Refuses a number of which the database would drop decimal places without an error. */
   private void requireNotRounded(int column, Supplier<BigDecimal> value) {
-    int scale = column < keptScales.length ? keptScales[column] : Integer.MAX_VALUE;
+    int scale = isNumber(column) ? keptScale(column) : Integer.MAX_VALUE;
     if (scale != Integer.MAX_VALUE && value.get().stripTrailingZeros().scale() > scale) {
       throw new NyalaException(
           ErrorCode.VALUE_NOT_REPRESENTABLE,
@@ -212,6 +220,35 @@ final class StagingWriter implements RemoteWriter {
                   + " the database keeps. Use round(value, %3$s), or widen the database's column")
               .formatted(work.table().name(), columns.get(column).name(), scale));
     }
+  }
+
+  /** Refuses a time that the database would round or cut without an error. */
+  private void requireTimeKept(int column, Supplier<BigDecimal> secondOfDay) {
+    int scale = isNumber(column) ? Integer.MAX_VALUE : keptScale(column);
+    if (scale != Integer.MAX_VALUE && !DatabaseColumn.keepsTime(scale, secondOfDay.get())) {
+      throw new NyalaException(
+          ErrorCode.VALUE_NOT_REPRESENTABLE,
+          "Cannot write to table %s: a time in column %s is finer than the database keeps. Cut it, as with date_trunc('second', value), or widen the database's column"
+              .formatted(work.table().name(), columns.get(column).name()));
+    }
+  }
+
+  private boolean isNumber(int column) {
+    return columnKinds.get(column) == Kind.INTEGER || columnKinds.get(column) == Kind.DECIMAL;
+  }
+
+  private int keptScale(int column) {
+    return column < keptScales.length ? keptScales[column] : Integer.MAX_VALUE;
+  }
+
+  /** Returns zero for a text without a time of day. */
+  private static BigDecimal parseSecondOfDay(String text) {
+    Matcher time = TIME_OF_DAY.matcher(text);
+    if (!time.find()) {
+      return BigDecimal.ZERO;
+    }
+    int minutes = 60 * Integer.parseInt(time.group(1)) + Integer.parseInt(time.group(2));
+    return new BigDecimal(requireNonNullElse(time.group(3), "0")).add(new BigDecimal(60 * minutes));
   }
 
   /** Returns zero for other texts, such as NaN, which the database accepts or refuses itself. */

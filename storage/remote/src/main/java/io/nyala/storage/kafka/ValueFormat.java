@@ -200,15 +200,14 @@ final class ValueFormat {
       return new byte[0];
     }
     SchemaRegistry target =
-        registry.orElseThrow(
-            () ->
-                table
-                    .definition()
-                    .invalidPropertyError(
-                        AVRO_HEADER_TYPE_KEY,
-                        "requires a header in each record value, which Nyala can write only with"
-                            + " a schema registry. Set "
-                            + SchemaRegistry.URL_KEY));
+        registry.orElseThrow(() ->
+            table
+                .definition()
+                .invalidPropertyError(
+                    AVRO_HEADER_TYPE_KEY,
+                    "requires a header in each record value, which Nyala can write only with"
+                        + " a schema registry. Set "
+                        + SchemaRegistry.URL_KEY));
     return ByteBuffer.allocate(CONFLUENT_HEADER_BYTES)
         .put((byte) 0)
         .putInt(target.register(table.topic(), avroSchema()))
@@ -219,6 +218,6 @@ final class ValueFormat {
     return isAvro()
         ? AvroMessageCodec.createEncoder(
             table.definition().name(), table.valueColumns(), avroSchema(), header, isJulian())
-        : TextRecords.encoder(table.valueColumns(), storageFormat);
+        : TextRecords.encoder(table.definition().name(), table.valueColumns(), storageFormat);
   }
 }

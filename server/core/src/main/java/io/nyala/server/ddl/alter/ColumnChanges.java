@@ -17,6 +17,7 @@ import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.TableChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.spi.catalog.CatalogSnapshot;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.RemoteTable;
@@ -290,17 +291,23 @@ public final class ColumnChanges {
       TableSnapshot table,
       List<PartitionKey> partition,
       UnaryOperator<List<Column>> edit) {
-    List<String> names =
-        PartitionSpecs.requireMatchingPartitions(context, table, partition).stream()
-            .map(PartitionSnapshot::name)
-            .toList();
+    List<PartitionSnapshot> partitions =
+        PartitionSpecs.requireMatchingPartitions(context, table, partition);
+    Set<String> usedNames =
+        RenamedColumns.formerNamesInFiles(context.snapshot(), table, partitions);
     return compileForPartitions(
         context,
         table,
-        names,
+        partitions.stream().map(PartitionSnapshot::name).toList(),
         edits -> {
           List<Column> columns = edit.apply(edits.columns());
           requireSameColumnsAsTable(table, edits.columns(), columns);
+          for (Column old : edits.columns()) {
+            if (usedNames.contains(old.name())
+                && TableClauses.findColumn(columns, old.name()).isEmpty()) {
+              throw RenamedColumns.formerNameError(table);
+            }
+          }
           edits.setColumns(columns);
         });
   }
@@ -389,6 +396,11 @@ public final class ColumnChanges {
     if (names.isEmpty()) {
       return compileSetColumns(context, table, columns, update.cascade(), Optional.empty());
     }
+    RenamedColumns.requireFormerNamesKept(
+        context.snapshot(),
+        table,
+        List.of(PartitionSpecs.requirePartition(context, table, partition)),
+        columns);
     return compileForPartitions(context, table, names, edits -> edits.setColumns(columns));
   }
 
@@ -415,6 +427,10 @@ public final class ColumnChanges {
               + ". Remove CASCADE: table "
               + table.name()
               + " has no partitions");
+    }
+    if (cascade) {
+      CatalogSnapshot snapshot = context.snapshot();
+      RenamedColumns.requireFormerNamesKept(snapshot, table, snapshot.partitions(table), columns);
     }
     Map<String, Set<String>> tags =
         inheritedTags(context.accessControl().tagPolicies(), table, columns);

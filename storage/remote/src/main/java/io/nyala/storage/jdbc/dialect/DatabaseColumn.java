@@ -4,6 +4,8 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.CharType;
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.DataType.VarcharType;
+import java.math.BigDecimal;
+import java.util.Set;
 
 /**
  * A column as the database describes it.
@@ -12,11 +14,21 @@ import io.nyala.spi.type.DataType.VarcharType;
  * @param typeName the database's name of the type, in lower case
  * @param size the width in bits for a signed integer, the precision for a decimal, or the maximum
  *     length in characters for a string; 0 if there is no known limit
- * @param scale the digits after the point of a decimal whose {@code size} is known
+ * @param scale the digits after the point of a decimal whose {@code size} is known, or of the
+ *     seconds of a time; a time can also have one of the negative constants
  */
 public record DatabaseColumn(String name, String typeName, Kind kind, int size, int scale) {
   /** The Hive type for remote decimals that declare no precision and scale. */
   private static final DecimalType DEFAULT_DECIMAL_TYPE = new DecimalType(38, 18);
+
+  /** The scale of a time that has no time of day. */
+  private static final int DAYS = -1;
+
+  /** The scale of a time that has no seconds. */
+  static final int MINUTES = -2;
+
+  /** The scale of a time in steps of 1/300 second, which are shown as whole milliseconds. */
+  static final int TICKS = -3;
 
   /** The families of types, each of which is read in its own way. */
   public enum Kind {
@@ -104,11 +116,34 @@ public record DatabaseColumn(String name, String typeName, Kind kind, int size, 
   }
 
   /**
-   * Returns the digits after the point to which the database rounds a written number, or {@link
-   * Integer#MAX_VALUE} if the column has no fixed scale.
+   * Returns the digits after the point to which the database rounds a written number or time, or
+   * {@link Integer#MAX_VALUE} if the column has no fixed scale.
    */
   public int keptScale() {
-    return kind == Kind.INTEGER || (kind == Kind.DECIMAL && size > 0) ? scale : Integer.MAX_VALUE;
+    if (kind == Kind.DATE) {
+      return DAYS;
+    }
+    return kind == Kind.INTEGER || (kind == Kind.DECIMAL && size > 0) || hasTimeOfDay()
+        ? scale
+        : Integer.MAX_VALUE;
+  }
+
+  boolean hasTimeOfDay() {
+    return kind == Kind.TIMESTAMP
+        || kind == Kind.INSTANT
+        || (kind == Kind.OTHER && typeName.matches("time(tz| with.*)?"));
+  }
+
+  /** Returns whether a column of times with this {@link #keptScale} keeps a time of day. */
+  public static boolean keepsTime(int scale, BigDecimal secondOfDay) {
+    int places = secondOfDay.stripTrailingZeros().scale();
+    return switch (scale) {
+      case DAYS -> secondOfDay.signum() == 0;
+      case MINUTES -> places <= 0 && secondOfDay.intValue() % 60 == 0;
+      case TICKS ->
+          places <= 3 && Set.of(0, 3, 7).contains(secondOfDay.movePointRight(3).intValue() % 10);
+      default -> places <= scale;
+    };
   }
 
   /** Returns a copy of this column with another kind and size, and with scale 0. */

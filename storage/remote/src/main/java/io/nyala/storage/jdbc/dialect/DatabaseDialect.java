@@ -159,8 +159,17 @@ public abstract class DatabaseDialect {
     DatabaseColumn column =
         new DatabaseColumn(result.getColumnLabel(index), typeName, kind, size, scale);
     boolean isUnsignedBigint = kind == Kind.INTEGER && size > Long.SIZE;
-    return correctColumnType(
-        isUnsignedBigint ? column.withKindAndSize(Kind.DECIMAL, 20) : column, jdbcType);
+    DatabaseColumn corrected =
+        correctColumnType(
+            isUnsignedBigint ? column.withKindAndSize(Kind.DECIMAL, 20) : column, jdbcType);
+    return corrected.hasTimeOfDay()
+        ? new DatabaseColumn(column.name(), typeName, corrected.kind(), 0, timeScale(result, index))
+        : corrected;
+  }
+
+  /** Returns the {@link DatabaseColumn#scale} of a column that has a time of day. */
+  int timeScale(ResultSetMetaData result, int index) throws SQLException {
+    return result.getScale(index);
   }
 
   private static Kind kindOf(int jdbcType) {

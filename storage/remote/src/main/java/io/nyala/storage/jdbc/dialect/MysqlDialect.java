@@ -4,8 +4,10 @@ import io.nyala.storage.jdbc.dialect.DatabaseColumn.Kind;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Types;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.format.DateTimeFormatter;
@@ -135,6 +137,14 @@ final class MysqlDialect extends DatabaseDialect {
   @Override
   public boolean hasCatalogsInsteadOfSchemas() {
     return true;
+  }
+
+  /** MySQL's driver reports a scale only for decimals. The width of the text tells it. */
+  @Override
+  int timeScale(ResultSetMetaData result, int index) throws SQLException {
+    String widest =
+        result.getColumnType(index) == Types.TIME ? "-838:59:59." : "2000-01-01 00:00:00.";
+    return Math.max(0, result.getPrecision(index) - widest.length());
   }
 
   /**

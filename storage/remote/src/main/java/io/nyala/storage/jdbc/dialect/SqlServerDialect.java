@@ -1,6 +1,8 @@
 package io.nyala.storage.jdbc.dialect;
 
 import io.nyala.storage.jdbc.dialect.DatabaseColumn.Kind;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -80,6 +82,15 @@ final class SqlServerDialect extends DatabaseDialect {
         "integratedSecurity", "false",
         "responseBuffering", "adaptive",
         "loginTimeout", Long.toString(connectTimeout.toSeconds()));
+  }
+
+  @Override
+  int timeScale(ResultSetMetaData result, int index) throws SQLException {
+    return switch (result.getColumnTypeName(index).toLowerCase(Locale.ROOT)) {
+      case "datetime" -> DatabaseColumn.TICKS;
+      case "smalldatetime" -> DatabaseColumn.MINUTES;
+      default -> result.getScale(index);
+    };
   }
 
   /** SQL Server's TINYINT holds 0 to 255, so it is read as SMALLINT. */
