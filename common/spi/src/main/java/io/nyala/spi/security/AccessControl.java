@@ -104,6 +104,7 @@ public interface AccessControl {
 
   /**
    * Returns the result of {@link #grantsNaming}, without a creator, for all tables that have one.
+   * Throws while no policies are in force.
    */
   default Map<TableName, List<Long>> grantedTables() {
     return Map.of();

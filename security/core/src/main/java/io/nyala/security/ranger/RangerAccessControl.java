@@ -450,10 +450,8 @@ public final class RangerAccessControl implements AccessControl {
 
   @Override
   public Map<TableName, List<Long>> grantedTables() {
-    return policies
-        .current()
-        .map(engine -> RemainingGrants.byTable(engine.policySet(), clock.instant()))
-        .orElse(Map.of());
+    PolicyEngine engine = policies.current().orElseThrow(policies::unavailableError);
+    return RemainingGrants.byTable(engine.policySet(), clock.instant());
   }
 
   @Override

@@ -70,7 +70,7 @@ public final class RenameAwareAccess implements PassThroughAccess {
   private final BiFunction<TableSnapshot, Boolean, Optional<Source>> sourceLookup;
   private final Function<TableName, Optional<IdentifiedTable>> identityLookup;
 
-  /** Has a value for each granted table; present if its grants were meant for a former table. */
+  /** Has a present value for each table whose grants were meant for a former table. */
   private final Map<TableName, Optional<IdentifiedTable>> heirs = new ConcurrentHashMap<>();
 
   private final Map<Use, Optional<Source>> sources = new ConcurrentHashMap<>();
@@ -305,16 +305,16 @@ public final class RenameAwareAccess implements PassThroughAccess {
     FormerOwners owners = names.formerOwners();
     if (name == null
         || request.action() == AccessAction.CREATE
-        || SystemDatabase.isSystemDatabase(name.database())
-        || !owners.grantedTables().containsKey(name)) {
+        || SystemDatabase.isSystemDatabase(name.database())) {
       return false;
     }
     Optional<IdentifiedTable> heir =
         heirs.computeIfAbsent(
             name,
             absent ->
-                identityLookup
-                    .apply(name)
+                Optional.of(name)
+                    .filter(owners.grantedTables()::containsKey)
+                    .flatMap(identityLookup)
                     .filter(table -> !owners.inheritedGrants(table).isEmpty()));
     if (heir.isEmpty() || FormerOwners.isOwner(context.identity().user(), heir.get())) {
       return false;
