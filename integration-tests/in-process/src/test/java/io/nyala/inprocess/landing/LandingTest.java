@@ -385,6 +385,10 @@ final class LandingTest {
           """
           land from twelve as insert into @ values (1, 1) | must read default.twelve directly
           land from twelve as insert into @ select id, 0 from twelve join seen using (id) | not through a view
+          land from twelve as insert into @ select id, 0 from twelve limit 2 | cannot apply LIMIT or OFFSET
+          land from twelve as insert into @ select id, 0 from (select id from twelve order by id offset 2) x | cannot apply LIMIT
+          land from twelve as insert into @ select id, 0 from twelve tablesample (2 rows) | cannot apply LIMIT
+          land from twelve as insert into @ select id, 0 from @ where id in (select id from twelve limit 1) | cannot apply LIMIT
           land from twelve as insert overwrite table @ select id, 0 from twelve | a single INSERT INTO
           land from twelve as insert into twelve (id) select id from twelve | exactly once
           land from @ as insert into @ select * from @ | not a table STORED BY KAFKA
@@ -399,6 +403,15 @@ final class LandingTest {
     run(Kind.PLAIN.create.formatted("if not exists refusing"));
     run("create view if not exists seen as select id from twelve");
     assertThat(ask(sql.replace("@", "refusing")).error()).contains(message);
+  }
+
+  @Test
+  void groupsCountEveryRecordAndOtherTablesMayHaveALimit() {
+    String target = target(Kind.PLAIN);
+    run(
+        "land from twelve batch size 5 as insert into %s select count(*), odd from twelve, (select explode(array(1, 1)) odd limit 1) one group by odd"
+            .formatted(target));
+    assertThat(run("select sum(id), count(*) from " + target)).isEqualTo("[[12, 3]]");
   }
 
   private static TestAccessControl lander(String target) {

@@ -6,6 +6,8 @@ import io.nyala.planner.authorization.GrantedAccess;
 import io.nyala.planner.context.CallNotes;
 import io.nyala.planner.logical.ColumnLineage;
 import io.nyala.planner.logical.DistributeAndSort;
+import io.nyala.planner.logical.RexWalk;
+import io.nyala.planner.logical.SecureScan;
 import io.nyala.planner.materialized.MaterializedViewCandidate;
 import io.nyala.planner.parser.DeepStackExecutor;
 import io.nyala.planner.parser.DefinitionStatement.StorageClause;
@@ -16,11 +18,16 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.source.SortProperty;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Sort;
+import org.apache.calcite.rex.RexCall;
+import org.apache.calcite.rex.RexSubQuery;
 
 /**
  * An analysed and authorized statement.
@@ -105,6 +112,35 @@ public record Analysis(
             && !writesInOrder
             && !DistributeAndSort.isRootOf(root)
             && CollectedOrder.isSortedWithoutLimit(root));
+  }
+
+  /** Returns whether the input of a LIMIT or OFFSET reads a table, also in a subquery. */
+  public boolean limitsRowsOf(TableName table) {
+    List<RelNode> limits =
+        nodesBelow(List.of(root)).stream()
+            .filter(
+                node -> node instanceof Sort sort && (sort.fetch != null || sort.offset != null))
+            .toList();
+    return nodesBelow(limits).stream()
+        .anyMatch(node -> node instanceof SecureScan scan && scan.table().name().equals(table));
+  }
+
+  /** Returns the roots, their inputs and their subqueries at any depth. */
+  private static List<RelNode> nodesBelow(List<RelNode> roots) {
+    List<RelNode> nodes = new ArrayList<>(roots);
+    Set<Integer> expandedIds = new HashSet<>();
+    for (int i = 0; i < nodes.size(); i++) {
+      RelNode node = nodes.get(i);
+      if (expandedIds.add(node.getId())) {
+        nodes.addAll(node.getInputs());
+        for (RexCall call : RexWalk.callsOf(node)) {
+          if (call instanceof RexSubQuery subquery) {
+            nodes.add(subquery.rel);
+          }
+        }
+      }
+    }
+    return nodes;
   }
 
   Analysis withRoot(RelNode rows) {

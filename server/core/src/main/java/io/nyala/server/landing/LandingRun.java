@@ -89,16 +89,15 @@ final class LandingRun implements CompiledStatement {
         LandingSources.authorizedSource(statementScope, landStatement.source()).name();
     var unused =
         insertCompiler.compileInsert(
-            statementScope,
-            landStatement.insert(),
-            analysis -> requireSourceReadDirectly(source, analysis));
+            statementScope, landStatement.insert(), analysis -> checkInsert(source, analysis));
   }
 
   /**
    * Checks that only the INSERT itself reads the source. A view or row filter would see only the
-   * current batch of the source, and could then reveal rows that it otherwise hides.
+   * current batch of the source, and could then reveal rows that it otherwise hides. Also refuses a
+   * LIMIT, because a batch commits all its offsets.
    */
-  private static void requireSourceReadDirectly(TableName source, Analysis analysis) {
+  private static void checkInsert(TableName source, Analysis analysis) {
     if (!containsTable(analysis.tables(), source)
         || containsTable(analysis.tablesReadThroughViews(), source)
         || containsTable(analysis.tablesReadByPolicies(), source)) {
@@ -107,6 +106,13 @@ final class LandingRun implements CompiledStatement {
           "The INSERT of LAND must read "
               + source
               + " directly, and not through a view or a policy. Name the table in its FROM clause");
+    }
+    if (analysis.limitsRowsOf(source)) {
+      throw new NyalaException(
+          ErrorCode.SEMANTIC_ERROR,
+          "The INSERT of LAND cannot apply LIMIT or OFFSET to the records of "
+              + source
+              + ", because the other records of each batch would never land. Use BATCH SIZE instead. An existing landing then needs ALTER LANDING with CHANGE QUERY");
     }
   }
 
@@ -227,7 +233,7 @@ final class LandingRun implements CompiledStatement {
     return insertCompiler.compileInsert(
         scope.withMarks(marks),
         landStatement.insert(),
-        analysis -> requireSourceReadDirectly(source.name(), analysis));
+        analysis -> checkInsert(source.name(), analysis));
   }
 
   private static long countOffsetsBetween(Map<Integer, Long> from, Map<Integer, Long> to) {
