@@ -71,4 +71,24 @@ class DatabasePushDownTest {
       h2.stop();
     }
   }
+
+  /** The view returns other rows in each read, as a table does while it is written. */
+  @Test
+  void aCorrelatedSubqueryReadsTheOuterRowsOnce() throws Exception {
+    System.setProperty("h2.bindAddress", "127.0.0.1");
+    Server h2 = Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
+    try (DatabaseLab lab =
+        new DatabaseLab(directory, "jdbc:h2:tcp://127.0.0.1:" + h2.getPort() + "/mem:changing")) {
+      lab.execute(
+          "CREATE VIEW changing AS SELECT CAST(X AS int) id, CAST(RAND() * 1e9 AS int) + 1 v FROM SYSTEM_RANGE(1, 20)");
+      lab.define("changing", "(id int, v int)");
+      lab.run("CREATE TABLE zero AS SELECT 0 n");
+      String query =
+          "SELECT sum((SELECT count(*) FROM zero WHERE n < c.v)) FROM changing c WHERE id > 15";
+      assertThat(lab.run(query)).isEqualTo("[[5]]");
+      assertThat(lab.run("EXPLAIN " + query)).containsPattern("WHERE [^\\]]*> ");
+    } finally {
+      h2.stop();
+    }
+  }
 }

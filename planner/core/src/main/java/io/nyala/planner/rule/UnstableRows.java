@@ -1,8 +1,10 @@
 package io.nyala.planner.rule;
 
+import io.nyala.planner.logical.RawTableScan;
 import io.nyala.planner.logical.RexWalk;
 import io.nyala.planner.logical.SecureScan;
 import io.nyala.planner.logical.SingleValueAggregate;
+import io.nyala.spi.catalog.TableCapability;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Aggregate;
 import org.apache.calcite.rel.core.AggregateCall;
@@ -12,10 +14,11 @@ import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 
 /**
- * Finds nodes whose rows can differ between two evaluations within one query. Such a node calls a
- * nondeterministic function, or depends on the order in which its input rows arrive. The order can
- * affect LIMIT, window functions, and aggregates such as {@code collect_list} or a sum of DOUBLE
- * values. {@link RepeatableRows} compares evaluations in different queries instead.
+ * Finds nodes whose rows can differ between two evaluations within one query. Such a node reads a
+ * remote or system table, calls a nondeterministic function, or depends on the order in which its
+ * input rows arrive. The order can affect LIMIT, window functions, and aggregates such as {@code
+ * collect_list} or a sum of DOUBLE values. {@link RepeatableRows} compares evaluations in different
+ * queries instead.
  */
 public final class UnstableRows {
   private UnstableRows() {}
@@ -30,6 +33,9 @@ public final class UnstableRows {
     if (rel instanceof SecureScan scan) {
       return containsUnstableNode(scan.innerTree());
     }
+    if (rel instanceof RawTableScan scan) {
+      return !scan.table().has(TableCapability.FILES);
+    }
     if (rel instanceof Sort sort) {
       return sort.fetch != null || sort.offset != null;
     }
@@ -37,11 +43,10 @@ public final class UnstableRows {
       return aggregate.getAggCallList().stream().anyMatch(UnstableRows::canDependOnOrder);
     }
     return RexWalk.callsOf(rel).stream()
-        .anyMatch(
-            call ->
-                call instanceof RexSubQuery subQuery
-                    ? containsUnstableNode(subQuery.rel)
-                    : call instanceof RexOver || !call.getOperator().isDeterministic());
+        .anyMatch(call ->
+            call instanceof RexSubQuery subQuery
+                ? containsUnstableNode(subQuery.rel)
+                : call instanceof RexOver || !call.getOperator().isDeterministic());
   }
 
   private static boolean canDependOnOrder(AggregateCall call) {

@@ -8,6 +8,7 @@ import io.nyala.planner.rule.BottomUpRewriter;
 import io.nyala.planner.rule.ExpressionTraits;
 import io.nyala.planner.rule.RelNodes;
 import io.nyala.planner.stats.Estimator;
+import io.nyala.spi.catalog.TableCapability;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -227,7 +228,7 @@ public final class GroupReduction {
   private static boolean isRepeatable(RelNode rel) {
     boolean repeatable;
     if (rel instanceof SecureScan scan) {
-      repeatable = isRepeatable(scan.innerTree());
+      repeatable = scan.table().has(TableCapability.FILES) && isRepeatable(scan.innerTree());
     } else if (rel instanceof Filter filter) {
       repeatable = ExpressionTraits.isMovable(filter.getCondition());
     } else if (rel instanceof Project project) {
