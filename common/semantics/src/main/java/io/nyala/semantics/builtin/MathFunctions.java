@@ -35,13 +35,12 @@ final class MathFunctions {
         .scalar("sign", "sign(x) - 1 if x is positive, -1 if it is negative, else 0")
         .leakproof()
         .signatureRule(MathFunctions::signSignature)
-        .kernelRule(
-            (parameters, result) ->
-                Kernel.find(
-                    MathKernels.class,
-                    parameters.get(0).kind() == TypeKind.DECIMAL ? "signDecimal" : "sign",
-                    parameters,
-                    result));
+        .kernelRule((parameters, result) ->
+            Kernel.find(
+                MathKernels.class,
+                parameters.get(0).kind() == TypeKind.DECIMAL ? "signDecimal" : "sign",
+                parameters,
+                result));
     table
         .scalar(
             "round",
@@ -133,6 +132,11 @@ final class MathFunctions {
         .overload(DOUBLE)
         .overload(DOUBLE, BIGINT)
         .kernel(MathKernels.class, "rand");
+    table
+        .scalar("$$pair_rand", "$$pair_rand(a, b) - a random number that two random numbers decide")
+        .leakproof()
+        .overload(DOUBLE, DOUBLE, DOUBLE)
+        .kernel(MathKernels.class, "pairRand");
   }
 
   private static void declareDoubleFunction(FunctionTable table, String name, String summary) {

@@ -10,6 +10,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.SplittableRandom;
 
 /**
  * Implements the mathematical SQL functions. As in Hive, some of these functions return NULL
@@ -524,5 +525,11 @@ public final class MathKernels {
 
   public static double rand(long seed, RandomSource random) {
     return random.next(seed);
+  }
+
+  /** Mixes two random numbers, so that pairs with one number in common get unrelated results. */
+  public static double pairRand(double first, double second) {
+    long mixed = new SplittableRandom(Double.doubleToLongBits(first)).nextLong();
+    return new SplittableRandom(mixed ^ Double.doubleToLongBits(second)).nextDouble();
   }
 }

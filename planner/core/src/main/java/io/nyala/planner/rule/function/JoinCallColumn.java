@@ -2,11 +2,18 @@ package io.nyala.planner.rule.function;
 
 import io.nyala.planner.logical.NyalaFunction;
 import io.nyala.planner.logical.ReferencedFields;
+import io.nyala.planner.logical.RelClusters;
+import io.nyala.planner.logical.RelTypes;
+import io.nyala.planner.logical.RexWalk;
 import io.nyala.planner.logical.SharedRows;
 import io.nyala.planner.rule.ExpressionTraits;
 import io.nyala.planner.rule.Leakproof;
 import io.nyala.planner.rule.RelNodes;
 import io.nyala.planner.rule.UnstableRows;
+import io.nyala.semantics.builtin.BuiltInFunctions;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,23 +27,23 @@ import org.apache.calcite.rel.core.JoinRelType;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
 
 /**
  * Moves a nondeterministic call from a join condition into a column of the input that provides the
  * call's arguments. A call that reads no column is computed on the right input of a RIGHT join, and
- * on the left input of other joins.
+ * on the left input of other joins. For a built-in function, the other input gets a random column
+ * too, and the condition mixes the two columns into one value for each pair of rows.
  *
  * <p>If the arguments of a built-in function can fail and its guard reads the other input, a mark
  * join finds the rows that need the call:
  *
  * <pre>
- *   LeftJoin(l.k = r.k AND rand(f(l.a)) BETWEEN …)     LeftJoin(l.k = r.k AND c BETWEEN …)
+ *   LeftJoin(l.k = r.k AND rand(f(l.a)) BETWEEN …)     LeftJoin(l.k = r.k AND mix(c, d) BETWEEN …)
  *     l                                             →    Project(l.*, c = if(mark, rand(f(l.a))))
  *     r                                                    MarkJoin(l.k = r.k, l, r)
- *                                                        r
+ *                                                        Project(r.*, d = rand(1))
  * </pre>
  */
 final class JoinCallColumn {
@@ -83,36 +90,33 @@ final class JoinCallColumn {
   RelNode extract(RexCall selected, UnaryOperator<RelNode> extractRemaining) {
     RexCall call =
         guards.prerequisites(selected).stream()
-            .filter(
-                each ->
-                    needsExactGuard(selected)
-                        && NondeterministicCalls.isNondeterministicScalarCall(each)
-                        && readsOneInput(each, join))
+            .filter(each ->
+                needsExactGuard(selected)
+                    && NondeterministicCalls.isNondeterministicScalarCall(each)
+                    && readsOneInput(each, join))
             .findFirst()
             .orElse(selected);
     ReferencedFields fields = ReferencedFields.of(call);
     boolean isOnLeft =
         fields.isEmpty() ? join.getJoinType() != JoinRelType.RIGHT : fields.areAllBelow(leftCount);
-    int column = isOnLeft ? leftCount : leftCount + rightCount;
+    boolean isPerPair = call.getOperator() instanceof NyalaFunction;
+    int column = isOnLeft || isPerPair ? leftCount : leftCount + rightCount;
+    RexNode value = isPerPair ? valueOfPair(call) : new RexInputRef(column, call.getType());
     RexNode condition =
         RexUtil.shift(join.getCondition(), column, 1)
             .accept(
-                new RexShuttle() {
-                  @Override
-                  public RexNode visitCall(RexCall other) {
-                    return NondeterministicCalls.isCopy(other, call)
-                        ? new RexInputRef(column, call.getType())
-                        : super.visitCall(other);
-                  }
-                });
+                RexWalk.replacing(
+                    RexCall.class,
+                    other -> NondeterministicCalls.isCopy(other, call) ? value : null));
     Inputs inputs = appendCall(call, isOnLeft);
     RelNode withCall = extractRemaining.apply(inputs.withCall());
+    RelNode other = isPerPair ? withRandomColumn(inputs.other(), call) : inputs.other();
     Join widened =
         join.copy(
             join.getTraitSet(),
             condition,
-            isOnLeft ? withCall : inputs.other(),
-            isOnLeft ? inputs.other() : withCall,
+            isOnLeft ? withCall : other,
+            isOnLeft ? other : withCall,
             join.getJoinType(),
             join.isSemiJoinDone());
     return RelNodes.projectFields(
@@ -120,6 +124,44 @@ final class JoinCallColumn {
         IntStream.range(0, join.getRowType().getFieldCount())
             .mapToObj(i -> i < column ? i : i + 1)
             .toList());
+  }
+
+  /** Mixes the last columns of the two widened inputs. */
+  private RexNode valueOfPair(RexCall call) {
+    if (!RelTypes.toDataType(call.getType()).equals(DataType.DOUBLE)) {
+      throw notPerPairError(call);
+    }
+    return builtIn(
+        "$$pair_rand",
+        List.of(
+            new RexInputRef(leftCount, call.getType()),
+            new RexInputRef(leftCount + 1 + rightCount, call.getType())));
+  }
+
+  /** The column has a seed if the call has one, so that the call stays repeatable. */
+  private RelNode withRandomColumn(RelNode input, RexCall call) {
+    List<RexNode> seed =
+        call.getOperands().isEmpty()
+            ? List.of()
+            : List.of(RelClusters.rexBuilder(join.getCluster()).literal(1L, DataType.BIGINT));
+    return NondeterministicColumns.appendFields(input, List.of(builtIn("rand", seed)), Set.of());
+  }
+
+  private RexNode builtIn(String name, List<RexNode> arguments) {
+    List<DataType> types =
+        arguments.stream().map(argument -> RelTypes.toDataType(argument.getType())).toList();
+    return join.getCluster()
+        .getRexBuilder()
+        .makeCall(
+            new NyalaFunction(BuiltInFunctions.registry().get(name).resolve(types)), arguments);
+  }
+
+  static NyalaException notPerPairError(RexCall call) {
+    return new NyalaException(
+        ErrorCode.NOT_SUPPORTED,
+        "The condition of an outer or semi join uses one result of "
+            + call.getOperator().getName()
+            + " several times, as BETWEEN and IN do, and cannot compute it once for each pair of rows. Compute the call as a column of one input, in a subquery");
   }
 
   /** Excludes user-defined functions, which run before the join even if they are not copied. */

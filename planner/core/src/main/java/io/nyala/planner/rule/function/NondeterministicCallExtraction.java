@@ -147,10 +147,9 @@ public final class NondeterministicCallExtraction {
     // Leading conjuncts guard the calls as a filter, in which a subquery can become a semi join.
     List<RexNode> leading =
         conjuncts.stream()
-            .takeWhile(
-                each ->
-                    !RexUtil.containsCorrelation(each)
-                        && findCalls(input, List.of(each)).findFirst(calls::needsColumn).isEmpty())
+            .takeWhile(each ->
+                !RexUtil.containsCorrelation(each)
+                    && findCalls(input, List.of(each)).findFirst(calls::needsColumn).isEmpty())
             .toList();
     List<RexNode> remaining = conjuncts.subList(leading.size(), conjuncts.size());
     NondeterministicColumns columns =
@@ -171,24 +170,27 @@ public final class NondeterministicCallExtraction {
   /**
    * Moves calls out of a join condition. An inner join computes a call above the join, for each
    * pair of rows. Other joins need the result to decide which rows match, so they compute the call
-   * on one input. As in {@link UserFunctionExtraction}, all joins prefer an input for user-defined
-   * functions.
+   * on an input; see {@link JoinCallColumn}. As in {@link UserFunctionExtraction}, all joins prefer
+   * an input for user-defined functions.
    */
   private static RelNode rewriteJoin(Join join) {
     NondeterministicCalls calls = findCalls(join, List.of(join.getCondition()));
     boolean isInner = join.getJoinType() == JoinRelType.INNER;
     Optional<RexCall> callForInput =
-        calls.findFirst(
-            call ->
-                calls.needsColumn(call)
-                    && (!isInner || call.getOperator() instanceof UserSqlFunction)
-                    && JoinCallColumn.readsOneInput(call, join));
+        calls.findFirst(call ->
+            calls.needsColumn(call)
+                && (!isInner || call.getOperator() instanceof UserSqlFunction)
+                && JoinCallColumn.readsOneInput(call, join));
     if (callForInput.isPresent()) {
       return new JoinCallColumn(join)
           .extract(callForInput.get(), NondeterministicCallExtraction::rewriteNode);
     }
-    if (!isInner || calls.findFirst(calls::needsColumn).isEmpty()) {
+    Optional<RexCall> callForPairs = calls.findFirst(calls::needsColumn);
+    if (callForPairs.isEmpty()) {
       return join;
+    }
+    if (!isInner) {
+      throw JoinCallColumn.notPerPairError(callForPairs.get());
     }
     Conjuncts conjuncts = Conjuncts.split(join.getCondition());
     RelNode pairs =
