@@ -33,7 +33,7 @@ class DateAnswersTest {
     assertAnswers("/dates.tsv", 3_000);
   }
 
-  /** Hive gives midnight or NULL for these texts. The file has the times that they show. */
+  /** Hive gives midnight or NULL for these texts. The file has their times, or null if invalid. */
   @Test
   void keepsTheTimesThatHiveDrops() throws IOException {
     assertAnswers("/dates-with-written-times.tsv", 40);

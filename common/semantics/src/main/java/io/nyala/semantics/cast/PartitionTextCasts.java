@@ -1,5 +1,6 @@
 package io.nyala.semantics.cast;
 
+import io.nyala.semantics.text.CivilCalendar;
 import io.nyala.semantics.text.TimestampText;
 import io.nyala.semantics.value.ByteRange;
 import io.nyala.semantics.value.NullFlag;
@@ -32,6 +33,11 @@ public final class PartitionTextCasts {
           case TIMESTAMP -> {
             TimestampHolder time = new TimestampHolder();
             new TimestampText().castToTimestamp(range, time, nullFlag);
+            if (nullFlag
+                .isNull) { // As in Hive, a stored partition with an unreadable time is midnight.
+              long day = new TimestampText().parseLeadingDate(range, nullFlag);
+              time.set(day * CivilCalendar.SECONDS_PER_DAY, 0);
+            }
             yield nullFlag.isNull ? null : new TimestampValue(time.seconds, time.nanos);
           }
           default -> null;

@@ -110,6 +110,7 @@ public final class TimestampText {
     }
     cursor.open(text);
     result.set(readLeadingDate(nullFlag) * CivilCalendar.SECONDS_PER_DAY, 0);
+    nullFlag.isNull |= WrittenTime.isAhead(cursor); // Midnight would be a wrong time.
   }
 
   /** Reads the forms whose time Hive reads too, and returns whether the text has such a form. */

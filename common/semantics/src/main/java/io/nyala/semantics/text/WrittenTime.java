@@ -15,9 +15,7 @@ final class WrittenTime {
    */
   static boolean read(TextCursor cursor, TimestampHolder result) {
     int length = cursor.remainingByteCount();
-    boolean unused =
-        cursor.accept('T') || cursor.accept('t') || cursor.accept('_') || cursor.accept(',');
-    cursor.skipBlanks();
+    skipSeparator(cursor);
     long hour = cursor.remainingByteCount() < length ? cursor.readNumber(2) : -1;
     boolean hasMinute = cursor.accept(':');
     long minute = hasMinute ? cursor.readNumber(2) : 0;
@@ -43,6 +41,21 @@ final class WrittenTime {
     // After a bare hour, a text such as -30 can be the minute.
     return seconds + Integer.signum(nanos) <= CivilCalendar.SECONDS_PER_DAY
         && (cursor.isAtEnd() || ((hasMinute || halfOfDay != 0) && isAtZone(cursor)));
+  }
+
+  /** Returns whether the text after a date begins like a time, valid or not. Moves the cursor. */
+  static boolean isAhead(TextCursor cursor) {
+    if (cursor.peek() == '-') { // -22.30.00 is a time, and -05:00 a zone
+      return TextCursor.isDigit(cursor.peek(1)) && (cursor.peek(3) == '.' || cursor.peek(3) == '-');
+    }
+    skipSeparator(cursor);
+    return TextCursor.isDigit(cursor.peek());
+  }
+
+  private static void skipSeparator(TextCursor cursor) {
+    boolean unused =
+        cursor.accept('T') || cursor.accept('t') || cursor.accept('_') || cursor.accept(',');
+    cursor.skipBlanks();
   }
 
   /** Reads AM, PM, a.m., p.m., A or P. Returns 'a' or 'p', or 0 if none of them follows. */

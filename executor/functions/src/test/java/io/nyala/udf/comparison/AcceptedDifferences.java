@@ -188,6 +188,12 @@ final class AcceptedDifferences {
                               && m.hasText(
                                   text -> text.trim().matches("[-\\d]+ (.*:)?\\d([:.].*)?"))))),
           value(
+              "invalid-time",
+              m ->
+                  m.hive() != null
+                      && m.nyala() == null
+                      && hasOtherTime(m, "([\\sTt_,]+\\d|-\\d.[.-]).*")),
+          value(
               "zulu-time",
               m ->
                   m.hive() != null

@@ -245,19 +245,21 @@ final class IntendedAnswersTest extends FormatFixture {
               "[[2026-01-05 22:00:00, 22, 2026-01-05 22:00:00, 2026-01-05, 2026-01-05 %s:00:00.0 UTC]]"
                   .formatted(time.contains("+") ? 20 : 22));
     }
-    for (String time : List.of(" 25:00:00", " 13:00 AM", " 10-30-00", " 10h30", " 10:30:00:5")) {
+    for (String time :
+        List.of(" 25:00:00", " 13:00 AM", " 10-30-00", " 10h30", " 10:30:00:5", "-10.30.00")) {
       assertThat(
               run(
                   "select string(timestamp('2026-01-05%1$s')), string(date('2026-01-05%1$s'))"
                       .formatted(time)))
           .as(time)
-          .isEqualTo("[[2026-01-05 00:00:00, 2026-01-05]]");
+          .isEqualTo("[[null, 2026-01-05]]");
     }
     assertThat(
             run(
                 "select unix_timestamp('1970-01-01 1:05'), unix_timestamp('1970-01-01 12:01 AM'),"
                     + " unix_timestamp('1970-01-01 1:05+02'), hour('2026-01-05+0200'), hour('2026-01-05 x')"))
         .isEqualTo("[[3900, 60, null, 0, 0]]");
+    assertFails("select greatest(current_timestamp(), 3)", "Cast the arguments to one type");
     assertFails("select date_trunc(current_timestamp(), 'month')", "Write the unit first");
   }
 

@@ -8,6 +8,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.type.TypeKind;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +42,24 @@ public final class TimesAsNumbers {
                   : null;
           case "=", "<>", "<", "<=", ">", ">=", "<=>" -> call.count() == 2 ? compare(call) : null;
           case Invocation.CAST -> cast(call);
+          case "greatest", "least" -> {
+            requireNoTimeBesideNumber(call);
+            yield null;
+          }
           default -> null;
         });
+  }
+
+  private static void requireNoTimeBesideNumber(Invocation call) {
+    if (IntStream.range(0, call.count()).anyMatch(i -> call.is(i, ImpalaCasts::isNumberOrBoolean))
+        && IntStream.range(0, call.count())
+            .anyMatch(
+                i -> isTimestamp(call, i) || call.kind(i) == TypeKind.DATE || call.isInterval(i))) {
+      throw call.factory()
+          .error(
+              call.name()
+                  + " cannot compare a date, time or interval with a number. Cast the arguments to one type");
+    }
   }
 
   private static boolean isTimestamp(Invocation call, int position) {
