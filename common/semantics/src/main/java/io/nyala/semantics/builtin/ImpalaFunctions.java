@@ -83,6 +83,11 @@ final class ImpalaFunctions {
     declareMath(table, "cot(x) - the cotangent of an angle in radians", "cot")
         .overload(DOUBLE, DOUBLE);
     declareMath(table, "is_inf(x) - true if x is infinite", "isInfinite").overload(BOOLEAN, DOUBLE);
+    declareMath(
+            table,
+            "$$nan_key(x, side) - a key for x, by which the NaNs of two sides differ",
+            "nanKey")
+        .overload(BIGINT, DOUBLE, BIGINT);
     declareMath(table, "is_nan(x) - true if x is NaN", "isNan").overload(BOOLEAN, DOUBLE);
     declareMath(table, "impala_divide(a, b) - a / b; infinity or NaN if b is 0", "divide")
         .overload(DOUBLE, DOUBLE, DOUBLE);
@@ -305,6 +310,12 @@ final class ImpalaFunctions {
             Re2Translation.class,
             "pattern")
         .overload(STRING, STRING, STRING);
+    declare(
+            table,
+            "$$like_pattern(pattern) - a pattern of Impala's LIKE as a regular expression",
+            Re2Translation.class,
+            "likePattern")
+        .overload(STRING, STRING);
     declare(
             table,
             "impala_replacement(text) - a replacement of Impala's regexp_replace in Java's syntax",

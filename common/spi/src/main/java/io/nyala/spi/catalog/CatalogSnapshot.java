@@ -146,6 +146,15 @@ public interface CatalogSnapshot {
     return Map.of();
   }
 
+  /**
+   * Returns {@code uuid} or {@code time} if a STRING is stored with that type.
+   *
+   * @param path a column, followed by the names of nested parts, such as {@code a.element.b}
+   */
+  default Optional<String> storedTypeOfText(TableSnapshot table, String path) {
+    return Optional.empty();
+  }
+
   /** Returns the constraints and defaults that apply to rows inserted into the table. */
   default InsertRules insertRules(TableSnapshot table) {
     return InsertRules.NONE;

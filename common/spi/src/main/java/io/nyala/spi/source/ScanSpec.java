@@ -45,6 +45,16 @@ public record ScanSpec(
    */
   public static final String IMPALA_PARAMETER = "nyala.scan.impala";
 
+  /**
+   * A further entry of {@link #IMPALA_PARAMETER}. Readers then refuse a Parquet file in which the
+   * name and the position of a column find different fields.
+   */
+  public static final String CHECKS_COLUMN_ORDER = "order";
+
+  /** Explains such a refusal. */
+  public static final String OTHER_COLUMN_ORDER =
+      "Impala matches Parquet columns by position and Hive by name, and a file has other names there. Set the table property parquet.column.index.access to true for positions, or to false for names. The option PARQUET_FALLBACK_SCHEMA_RESOLUTION must be unset or agree with it";
+
   public ScanSpec {
     fileColumns = List.copyOf(fileColumns);
     outputColumns = List.copyOf(outputColumns);

@@ -86,6 +86,23 @@ final class UuidPartitionsTest {
       assertThat(SQL.rows(query + "u > '5'")).isEqualTo("[[25, 5]]");
       assertThat(SQL.rows(query + "u is null and t is null")).isEqualTo("[[null, 1]]");
       assertThat(SQL.rows(query + "t = '02:30'")).isEqualTo("[[2, 1]]");
+      for (String condition :
+          List.of(
+              "t = '02:30:00'",
+              "'2:30:00.000' = t",
+              "t in ('02:30:00', '04:30:01')",
+              "(id, t) in ((2, '02:30:00'))",
+              "t >= '02:30:00' and t < '3:00'",
+              "t between '02:30:00' and '02:30:00'",
+              "case t when '02:30:00' then true end",
+              "id in (select max(id) from by_value group by u having max(t) = '02:30:00')",
+              "id in (select id from (select id, t x from by_value) s where x <=> '02:30:00')")) {
+        assertThat(SQL.rows(query + condition)).as(condition).isEqualTo("[[2, 1]]");
+      }
+      assertThat(SQL.rows(query + "u = 'A0000000-0000-0000-0000-000000000005'"))
+          .isEqualTo("[[5, 1]]");
+      assertThat(SQL.rows(query + "u = 'C0000000000000000000000000000006'")).isEqualTo("[[6, 1]]");
+      assertThat(SQL.error(query + "t < '2:30 PM'")).contains("Write a time such as");
       assertThat(SQL.rows(query + "t between '03:00' and '05:30:01'")).isEqualTo("[[12, 3]]");
       assertThat(SQL.rows(query + "u in (select u from by_value where id > 5)"))
           .isEqualTo("[[13, 2]]");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.spi.catalog.TableName;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -114,7 +115,7 @@ final class ImpalaTablesTest {
     impala.run("insert into " + name + " values (2, null)");
     assertThat(impala.rows(query)).isEqualTo("[[3, 1]]");
     impala.run(
-        "delete from " + name + " where p <> 'a'",
+        "delete from " + name + " where p <> cast('a' as " + type + ")",
         "update " + name + " set id = 10 where p is null");
     assertThat(impala.rows(query)).isEqualTo("[[11, 1]]");
   }
@@ -252,5 +253,84 @@ final class ImpalaTablesTest {
         "alter table renamed change id k int");
     assertThat(impala.rows("select k, total from renamed")).isEqualTo("[[1, 10]]");
     assertThat(impala.ask(query).log().toString()).doesNotContain("by position");
+  }
+
+  @Test
+  void everyParquetFileIsChecked() {
+    hive.run(
+        "create table later (id int, total int) partitioned by (p int) stored as parquet",
+        "insert into later values (1, 10, 1)",
+        "create external table other stored as parquet location '%s' as select 2 id, 20 amount"
+            .formatted(directory.resolve("other").toUri()),
+        "alter table later add partition (p = 2) location '%s'"
+            .formatted(directory.resolve("other").toUri()));
+    String query = "select sum(total) from later";
+    assertThat(hive.rows(query)).isEqualTo("[[10]]");
+    assertThat(impala.error(query)).contains("by position");
+    assertThat(impala.rows("select sum(id) from later")).isEqualTo("[[3]]");
+
+    AdminSession session = new AdminSession(server);
+    session.run(IMPALA, "set PARQUET_FALLBACK_SCHEMA_RESOLUTION='name'");
+    assertThat(session.rows(query)).isEqualTo("[[10]]");
+    hive.run("alter table later set tblproperties ('parquet.column.index.access' = 'true')");
+    assertThat(impala.rows(query)).isEqualTo("[[30]]");
+    assertThat(session.error(query)).contains("by position");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          DECIMAL_V2             | false | true     | select id / 3.0 from keyed     | select id + 1 from keyed
+          ABORT_ON_ERROR         | 1     | 0        | select n from spaced           | select s from spaced
+          STRICT_MODE            | true  | false    | select * from small            | select id from keyed
+          ORC_SCHEMA_RESOLUTION  | name  | POSITION | select k from wanted           | select count(*) from wanted
+          NOW_STRING             | 2020  | ''       | select now()                   | select 1
+          PARQUET_ARRAY_RESOLUTION | two_level | three_level | select size(a) from lists | select t from lists
+          PARQUET_TIMESTAMP_TYPE | int64_millis | int96_nanos | insert into lists select a, t from lists | select t from lists
+          """)
+  void anOptionFailsOnlyTheStatementsThatItWouldChange(
+      String option, String other, String followed, String affected, String unaffected) {
+    hive.run("create table if not exists lists (a array<int>, t timestamp) stored as parquet");
+    AdminSession session = new AdminSession(server);
+    String set = "set " + option + "=";
+    session.run(set + other, affected, set + followed, IMPALA, affected, set + other, unaffected);
+    assertThat(session.error(affected)).contains(option);
+    session.run(set + "''", affected);
+    session.run("set convert_legacy_hive_parquet_utc_timestamps=false", "select t from lists");
+  }
+
+  @Test
+  void anUnmarkedViewOfImpalaIsRefusedIfItHasTwoMeanings() throws Exception {
+    hive.run("create view of_hive as SELECT length('ñ') n FROM default.wanted WHERE k = 1");
+    storeView("of_impala", "SELECT length('ñ') n FROM `default`.wanted WHERE k = 1");
+    storeView("unambiguous", "SELECT k n FROM `default`.wanted WHERE k = 1");
+    storeView("of_keys", "SELECT id n FROM `default`.keyed WHERE p != 'a'");
+    assertThat(impala.rows("select * from of_hive, unambiguous")).isEqualTo("[[1, 1]]");
+    assertThat(hive.rows("select n from of_impala")).isEqualTo("[[1]]");
+    for (String view : List.of("of_impala", "of_keys")) {
+      assertThat(impala.error("select n from " + view)).contains("ALTER VIEW default." + view);
+    }
+    impala.run(
+        "alter view of_impala set tblproperties ('nyala.sql.dialect' = 'impala')",
+        "alter view of_keys set tblproperties ('nyala.sql.dialect' = 'hive')");
+    assertThat(impala.rows("select n from of_impala")).isEqualTo("[[2]]");
+    assertThat(impala.rows("select count(*) from of_keys")).isEqualTo("[[2]]");
+  }
+
+  private static void storeView(String name, String text) throws Exception {
+    var view =
+        server
+            .storage()
+            .catalog()
+            .metastore()
+            .loadTable(new TableName("default", "of_hive"))
+            .deepCopy();
+    view.setTableName(name);
+    view.setViewOriginalText(text);
+    view.setViewExpandedText(text);
+    server.metastore().create(view);
   }
 }

@@ -55,26 +55,26 @@ final class NullPartitionsTest {
       quoteCharacter = '"',
       textBlock =
           """
-      select p from t where id = 2                                        | [[__HIVE_DEFAULT_PARTITION__]]
-      select count(p) from t                                              | [[2]]
-      select id from t where p is not null                                | [[1]]
-      select id from t where p = #                                        | [[2]]
-      select id from t where p <> #                                       | [[1]]
-      select id from t where p <> 'a'                                     | [[2]]
-      select p from t group by p having p is not null                     | [[a]]
-      select count(*) from t group by rollup(p) having p is not null      | [[1], [1]]
-      select a.id from t a, t b where a.p = b.p                           | [[1]]
-      select a.id, b.id from t a left join t b on a.p = b.p order by 1    | [[1, 1], [2, null]]
-      select a.id from t a left join t b on a.id = b.id where b.p is null | []
-      select a.id from t a left join t b on a.id = b.id where b.p is not null | [[1]]
-      select id from t where p in (select p from t x where id > 0)        | [[1]]
-      select id from t where p not in (select p from t x where id = 2) order by 1 | [[1], [2]]
-      select id from t a where exists (select 1 from t b where a.p = b.p) | [[1]]
-      select id from t a where not exists (select 1 from t b where a.p = b.p) | [[2]]
-      show partitions t where p is null                                   | [[p=__HIVE_DEFAULT_PARTITION__]]
-      show partitions t where p is not null                               | [[p=a]]
-      show partitions t order by p limit 1                                | [[p=a]]
-      """)
+          select p from t where id = 2                                        | [[__HIVE_DEFAULT_PARTITION__]]
+          select count(p) from t                                              | [[2]]
+          select id from t where p is not null                                | [[1]]
+          select id from t where p = #                                        | [[2]]
+          select id from t where p <> #                                       | [[1]]
+          select id from t where p <> 'a'                                     | [[2]]
+          select p from t group by p having p is not null                     | [[a]]
+          select count(*) from t group by rollup(p) having p is not null      | [[1], [1]]
+          select a.id from t a, t b where a.p = b.p                           | [[1]]
+          select a.id, b.id from t a left join t b on a.p = b.p order by 1    | [[1, 1], [2, null]]
+          select a.id from t a left join t b on a.id = b.id where b.p is null | []
+          select a.id from t a left join t b on a.id = b.id where b.p is not null | [[1]]
+          select id from t where p in (select p from t x where id > 0)        | [[1]]
+          select id from t where p not in (select p from t x where id = 2) order by 1 | [[1], [2]]
+          select id from t a where exists (select 1 from t b where a.p = b.p) | [[1]]
+          select id from t a where not exists (select 1 from t b where a.p = b.p) | [[2]]
+          show partitions t where p is null                                   | [[p=__HIVE_DEFAULT_PARTITION__]]
+          show partitions t where p is not null                               | [[p=a]]
+          show partitions t order by p limit 1                                | [[p=a]]
+          """)
   void textKeysGiveTheAnswersOfHive(String query, String rows) {
     assertWithAndWithoutPruning(query, rows);
   }
@@ -85,20 +85,20 @@ final class NullPartitionsTest {
       quoteCharacter = '"',
       textBlock =
           """
-      select id from t where p is null                                    | [[2]]
-      select id from t where not (p is null)                              | [[1]]
-      select id from t where p is not null or id = 7                      | [[1]]
-      select p is null, isnotnull(p) from t where id = 2                  | [[true, false]]
-      select id from v where q is null                                    | [[2]]
-      select id from (select id, p from t union all select 3, 'b') u where p is not null order by 1 | [[1], [3]]
-      with c as (select distinct p from t) select p from c where p is not null | [[a]]
-      select id from t lateral view explode(array(1)) e as x where p is null | [[2]]
-      select id from t a where exists (select 1 from v where v.id = a.id and a.p is null) | [[2]]
-      select id from t where p = any (select p from t)                    | [[1]]
-      select a.id from t a join t b using (p)                             | [[1]]
-      select count(*) from t a full join t b on a.p = b.p                 | [[3]]
-      select rank('b') within group (order by p desc) from t              | [[1]]
-      """)
+          select id from t where p is null                                    | [[2]]
+          select id from t where not (p is null)                              | [[1]]
+          select id from t where p is not null or id = 7                      | [[1]]
+          select p is null, isnotnull(p) from t where id = 2                  | [[true, false]]
+          select id from v where q is null                                    | [[2]]
+          select id from (select id, p from t union all select 3, 'b') u where p is not null order by 1 | [[1], [3]]
+          with c as (select distinct p from t) select p from c where p is not null | [[a]]
+          select id from t lateral view explode(array(1)) e as x where p is null | [[2]]
+          select id from t a where exists (select 1 from v where v.id = a.id and a.p is null) | [[2]]
+          select id from t where p = any (select p from t)                    | [[1]]
+          select a.id from t a join t b using (p)                             | [[1]]
+          select count(*) from t a full join t b on a.p = b.p                 | [[3]]
+          select rank('b') within group (order by p desc) from t              | [[1]]
+          """)
   void nullTestsDoNotDependOnTheirPlace(String query, String rows) {
     assertWithAndWithoutPruning(query, rows);
   }
@@ -183,14 +183,15 @@ final class NullPartitionsTest {
       quoteCharacter = '"',
       textBlock =
           """
-      string | p = #    | [[1]]
-      string | p <> #   | [[2]]
-      string | p <> '1' | [[1]]
-      int    | p = #    | [[1]]
-      int    | p <> #   | [[2]]
-      int    | p <> 1   | [[1], [2]]
-      int    | p < 5    | [[2]]
-      """)
+          string | p = #    | [[1]]
+          string | p <> #   | [[2]]
+          string | p <> '1' | [[1]]
+          string | p <> '0', p <> # | [[2]]
+          int    | p = #    | [[1]]
+          int    | p <> #   | [[2]]
+          int    | p <> 1   | [[1], [2]]
+          int    | p < 5    | [[2]]
+          """)
   void dropPartitionSelectsAsHiveDoes(String type, String condition, String remaining) {
     String name = create("table", type, "1");
     assertThat(admin.rows("show partitions " + name + " where p = " + NAME)).contains("DEFAULT");

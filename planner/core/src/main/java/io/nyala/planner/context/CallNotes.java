@@ -16,6 +16,9 @@ import java.util.Set;
  */
 public record CallNotes(
     Set<String> warnings, Set<TableName> absentFunctions, Set<String> calledFunctions) {
+  /** Stands among the called functions for a call that follows Impala's DECIMAL_V2. */
+  public static final String DECIMAL_V2 = "decimal_v2";
+
   public static CallNotes empty() {
     return new CallNotes(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
   }

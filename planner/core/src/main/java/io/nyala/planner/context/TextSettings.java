@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,12 @@ public final class TextSettings {
 
   /** The key in {@link PlannerContext#settings} for {@link #zoneOfPolicies}. */
   public static final String POLICY_ZONE = SITE_PREFIX + "policy.time.zone";
+
+  /** Marks the settings of a view for which {@link #hasDoubtfulDialect} is true. */
+  private static final String DOUBTFUL_DIALECT = SITE_PREFIX + "doubtful.dialect";
+
+  /** Finds a table as Impala stores it in a view. */
+  private static final Pattern TABLE_OF_IMPALA = Pattern.compile("\\bFROM [`\\w]++\\.[`\\w]");
 
   private final Function<String, @Nullable String> values;
   private final SqlDialect dialect;
@@ -87,9 +94,27 @@ public final class TextSettings {
 
   public static TextSettings ofView(TableSnapshot view, PlannerContext context) {
     // The stored rows of a materialized view must keep the meaning with which Nyala computed them.
-    return view.parameters().containsKey(Materialization.BUILD_PARAMETER)
-        ? new TextSettings(view.parameters()::get)
-        : ofSite(context).overriddenBy(view.parameters());
+    if (view.parameters().containsKey(Materialization.BUILD_PARAMETER)) {
+      return new TextSettings(view.parameters()::get);
+    }
+    // Hive and Nyala store each table as `database`.`table`.
+    String text = view.viewText().orElse("");
+    boolean isDoubtful =
+        ofSession(context).dialect() == SqlDialect.IMPALA
+            && !view.parameters().containsKey(SqlDialect.SETTING)
+            && !text.contains("`.`")
+            && TABLE_OF_IMPALA.matcher(text).find();
+    return ofSite(context)
+        .overriddenBy(view.parameters())
+        .overriddenBy(Map.of(DOUBTFUL_DIALECT, Boolean.toString(isDoubtful)));
+  }
+
+  /**
+   * Returns whether a session in the dialect impala reads a view that has no dialect, and whose
+   * text has Impala's form.
+   */
+  public boolean hasDoubtfulDialect() {
+    return "true".equals(values.apply(DOUBTFUL_DIALECT));
   }
 
   /** Returns these settings, with the values of a view's properties in their place. */
@@ -112,12 +137,11 @@ public final class TextSettings {
       return defaultDialect;
     }
     return SqlDialect.named(name.strip())
-        .orElseThrow(
-            () ->
-                HiveErrors.semanticError(
-                    "The view property "
-                        + SqlDialect.SETTING
-                        + " is not valid. Set it to 'hive' or 'impala'"));
+        .orElseThrow(() ->
+            HiveErrors.semanticError(
+                "The view property "
+                    + SqlDialect.SETTING
+                    + " is not valid. Set it to 'hive' or 'impala'"));
   }
 
   public SqlDialect dialect() {

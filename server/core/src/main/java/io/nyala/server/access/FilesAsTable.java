@@ -35,9 +35,8 @@ public final class FilesAsTable {
   public FilesAsTable(TableSnapshot table, List<String> fileLocations) {
     this(
         fileLocations.stream()
-            .map(
-                location ->
-                    new PartitionSnapshot("", List.of(), location, table.storage(), Map.of()))
+            .map(location ->
+                new PartitionSnapshot("", List.of(), location, table.storage(), Map.of()))
             .toList(),
         table);
   }
@@ -98,6 +97,13 @@ public final class FilesAsTable {
     @Override
     public Map<String, List<String>> columnAliases(TableSnapshot requestedTable) {
       return isThisTable(requestedTable.name()) ? Map.of() : delegate.columnAliases(requestedTable);
+    }
+
+    @Override
+    public Optional<String> storedTypeOfText(TableSnapshot requestedTable, String path) {
+      return isThisTable(requestedTable.name())
+          ? Optional.empty()
+          : delegate.storedTypeOfText(requestedTable, path);
     }
 
     @Override

@@ -40,8 +40,6 @@ public record ImpalaOptions(Function<String, @Nullable String> values) {
       Map.of(
           "client_identifier", // a label, which impala-shell sends with each statement
           "(?s).*",
-          "decimal_v2",
-          "true|1",
           "appx_count_distinct",
           "false|0",
           "default_transactional_type",
@@ -56,10 +54,7 @@ public record ImpalaOptions(Function<String, @Nullable String> values) {
           "scratch_limit", "A pool can have the limit spill.",
           "default_transactional_type", "Set hive.create.as.insert.only instead.",
           "broadcast_bytes_limit", "Set hive.auto.convert.join.noconditionaltask.size instead.",
-          "appx_count_distinct", "Counts are exact; use ndv() for an estimate.",
-          "decimal_v2", "Queries can give other decimal results than in Impala.",
-          "parquet_fallback_schema_resolution",
-              "Columns are matched by name, unless the table has the property parquet.column.index.access.");
+          "appx_count_distinct", "Counts are exact; use ndv() for an estimate.");
 
   /** Returns the key under which a session stores a name: lower case for an option. */
   public static String canonicalKey(String name) {
@@ -114,6 +109,20 @@ public record ImpalaOptions(Function<String, @Nullable String> values) {
       return Optional.empty();
     }
     String noEffect = "Impala's query option " + key.toUpperCase(Locale.ROOT) + " has no effect";
+    for (UnfollowedOption unfollowed : UnfollowedOption.values()) {
+      if (unfollowed.key().equals(key)) {
+        boolean dependsOnTable = unfollowed == UnfollowedOption.ORC_SCHEMA_RESOLUTION;
+        return unfollowed.isFollowed(text) || (dependsOnTable && text.matches("position|0"))
+            ? Optional.empty()
+            : Optional.of(
+                dialect == SqlDialect.IMPALA
+                    ? unfollowed.explanation() + "."
+                    : noEffect + " in Hive's dialect.");
+      }
+    }
+    if (key.equals("parquet_fallback_schema_resolution") && dialect == SqlDialect.IMPALA) {
+      return Optional.empty(); // The analyzer applies the option.
+    }
     ImpalaOption option = find(key).orElse(null);
     if (option == null) {
       return Optional.of(noEffect + ". " + REMEDIES.getOrDefault(key, "Remove the SET statement."));
@@ -186,12 +195,11 @@ public record ImpalaOptions(Function<String, @Nullable String> values) {
   private List<String> translatedValues(String target, Effect effect) {
     return BY_TARGET.getOrDefault(target, List.of()).stream()
         .filter(option -> option.effect == effect)
-        .flatMap(
-            option ->
-                Optional.ofNullable(values.apply(option.key))
-                    .map(ImpalaOptions::unquote)
-                    .flatMap(option::translate)
-                    .stream())
+        .flatMap(option ->
+            Optional.ofNullable(values.apply(option.key))
+                .map(ImpalaOptions::unquote)
+                .flatMap(option::translate)
+                .stream())
         .filter(value -> !value.isEmpty())
         .toList();
   }

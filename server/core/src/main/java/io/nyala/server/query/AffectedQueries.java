@@ -1,26 +1,112 @@
 package io.nyala.server.query;
 
 import io.nyala.planner.analyzer.Analysis;
+import io.nyala.planner.context.CallNotes;
+import io.nyala.server.option.ImpalaOptions;
+import io.nyala.server.option.UnfollowedOption;
 import io.nyala.server.statement.HiveSettings.HiveSetting;
+import io.nyala.server.statement.SessionSettings;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.SiteHive;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.metastore.cache.MetastoreCatalog;
 import io.nyala.storage.metastore.model.StorageFormats;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Finds the queries and INSERTs whose result in Hive depends on a setting with a fixed value. */
-record AffectedQueries(Analysis analysis, StatementContext context, MetastoreCatalog metastore) {
+record AffectedQueries(
+    Analysis analysis,
+    StatementContext context,
+    MetastoreCatalog metastore,
+    Supplier<SiteHive> site) {
 
   /** Throws NOT_SUPPORTED if the session has a value that would change the statement's result. */
   void requireSettingsFollowed() {
     context.session().settings().requireFollowed(this::isAffectedBy);
+    SessionSettings settings = context.session().settings();
+    if (settings.dialect() != SqlDialect.IMPALA) {
+      return;
+    }
+    for (UnfollowedOption option : UnfollowedOption.values()) {
+      String value = ImpalaOptions.unquote(settings.get(option.key()).orElse(""));
+      if (!option.isFollowed(value) && isAffectedBy(option, value)) {
+        throw new NyalaException(
+            ErrorCode.NOT_SUPPORTED, "Cannot run the statement. " + option.explanation());
+      }
+    }
+  }
+
+  private boolean isAffectedBy(UnfollowedOption option, String value) {
+    return switch (option) {
+      case DECIMAL_V2 -> calls(CallNotes.DECIMAL_V2);
+      case NOW_STRING -> calls("current_timestamp") || calls("current_date");
+      case ABORT_ON_ERROR, STRICT_MODE ->
+          readsTable((storage, read) ->
+              storage.serdeLibrary().matches(".*(LazySimple|\\.Columnar|Json)SerDe")
+                  && read.stream().anyMatch(column -> !column.type().isCharacter()));
+      case JSON_BINARY_FORMAT -> readsType(StorageFormat.Kind.JSON, TypeKind.BINARY);
+      case ORC_SCHEMA_RESOLUTION ->
+          readsTable((storage, read) ->
+              storage.kind() == StorageFormat.Kind.ORC
+                  && !read.isEmpty()
+                  && value.matches("(?i)name|1")
+                      != "false"
+                          .equalsIgnoreCase(
+                              storage.serdeProperties().get("orc.force.positional.evolution")));
+      case PARQUET_ARRAY_RESOLUTION -> readsType(StorageFormat.Kind.PARQUET, TypeKind.ARRAY);
+      case CONVERT_LEGACY_HIVE_PARQUET_UTC_TIMESTAMPS, USE_LEGACY_HIVE_TIMESTAMP_CONVERSION ->
+          !site.get().zone().equals(ZoneOffset.UTC)
+              && readsType(StorageFormat.Kind.PARQUET, TypeKind.TIMESTAMP);
+      case PARQUET_TIMESTAMP_TYPE ->
+          analysis.destination().isPresent()
+              && insertTarget().stream()
+                  .allMatch(table -> storageOf(table).kind() == StorageFormat.Kind.PARQUET)
+              && analysis.outputColumns().stream()
+                  .anyMatch(column -> column.type().contains(TypeKind.TIMESTAMP));
+    };
+  }
+
+  private boolean readsType(StorageFormat.Kind format, TypeKind type) {
+    return readsTable((storage, read) -> storage.kind() == format && hasType(read, type));
+  }
+
+  private boolean readsTable(BiPredicate<StorageFormat, List<Column>> test) {
+    return hasRead((table, read) -> test.test(storageOf(table), read));
+  }
+
+  /** Tests each Hive table that the statement reads, with the columns that it uses. */
+  private boolean hasRead(BiPredicate<TableSnapshot, List<Column>> test) {
+    return Stream.concat(analysis.tables().stream(), analysis.tablesReadThroughViews().stream())
+        .filter(read -> !read.isView())
+        .anyMatch(read ->
+            context
+                .snapshot()
+                .table(read.name())
+                .filter(TableSnapshot::isReadByHiveRules)
+                .filter(table ->
+                    test.test(
+                        table,
+                        table.columns().stream()
+                            .filter(column -> read.columns().contains(column.name()))
+                            .toList()))
+                .isPresent());
+  }
+
+  private static StorageFormat storageOf(TableSnapshot table) {
+    return StorageFormats.withRealFileKind(table.storage()).withTableParameters(table.parameters());
   }
 
   private boolean isAffectedBy(HiveSetting setting) {
@@ -39,15 +125,7 @@ record AffectedQueries(Analysis analysis, StatementContext context, MetastoreCat
           insertTarget().filter(table -> table.has(TableCapability.HIVE_PARTITIONS)).stream()
               .flatMap(table -> table.partitionColumns().stream())
               .anyMatch(key -> !key.type().isCharacter());
-      default ->
-          Stream.concat(analysis.tables().stream(), analysis.tablesReadThroughViews().stream())
-              .filter(read -> !read.isView())
-              .anyMatch(read ->
-                  context
-                      .snapshot()
-                      .table(read.name())
-                      .filter(table -> isReadDifferently(table, read.columns(), setting))
-                      .isPresent());
+      default -> hasRead((table, read) -> isReadDifferently(table, read, setting));
     };
   }
 
@@ -66,15 +144,11 @@ record AffectedQueries(Analysis analysis, StatementContext context, MetastoreCat
         && !"true".equalsIgnoreCase(table.parameters().get("TRANSLATED_TO_EXTERNAL"));
   }
 
-  private boolean isReadDifferently(
-      TableSnapshot table, List<String> columns, HiveSetting setting) {
-    StorageFormat storage =
-        StorageFormats.withRealFileKind(table.storage()).withTableParameters(table.parameters());
-    if (!table.isReadByHiveRules() || storage.serdeProperties().containsKey(setting.key())) {
+  private boolean isReadDifferently(TableSnapshot table, List<Column> read, HiveSetting setting) {
+    StorageFormat storage = storageOf(table);
+    if (storage.serdeProperties().containsKey(setting.key())) {
       return false;
     }
-    List<Column> read =
-        table.columns().stream().filter(column -> columns.contains(column.name())).toList();
     boolean readsTimes = hasType(read, TypeKind.DATE) || hasType(read, TypeKind.TIMESTAMP);
     return switch (setting.kind()) {
       case ALL_FILES -> true;

@@ -143,7 +143,7 @@ final class QueryPlans {
       PlannerContext context,
       StatementContext statement) {
     Analysis analysis = planning.analysis().get();
-    new AffectedQueries(analysis, statement, metastore).requireSettingsFollowed();
+    new AffectedQueries(analysis, statement, metastore, runner::siteHive).requireSettingsFollowed();
     return planQuery(
         analysis,
         context,
@@ -161,7 +161,8 @@ final class QueryPlans {
     return new QueryPlanning(
         analysis,
         (query, settings, sizes) -> {
-          new AffectedQueries(query, statement, metastore).requireSettingsFollowed();
+          new AffectedQueries(query, statement, metastore, runner::siteHive)
+              .requireSettingsFollowed();
           return planner.plan(query, settings, sizes);
         },
         optimizerSettings(statement.session().settings(), statement.pool()),

@@ -11,6 +11,8 @@ import io.nyala.storage.parquet.page.NestedTypeNode;
 import io.nyala.storage.parquet.page.PageArrays;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.apache.parquet.hadoop.metadata.ColumnPath;
 import org.apache.parquet.hadoop.metadata.ParquetMetadata;
 import org.apache.parquet.schema.GroupType;
@@ -49,6 +51,13 @@ final class ParquetColumnResolver {
     for (ScanColumn column : scan.outputColumns()) {
       if (column.isStored()) {
         Type field = fieldOf(schema, scan, column);
+        if (checksOrder(scan)
+            && !isInPlace(schema, column.ordinal(), column.name(), column.type())) {
+          throw new NyalaException(
+              ErrorCode.NOT_SUPPORTED,
+              "Cannot read a table of the query in the dialect impala: "
+                  + ScanSpec.OTHER_COLUMN_ORDER);
+        }
         columns.add(
             field == null || ParquetTypeMapping.isAlwaysNull(field)
                 ? new FileColumn(column, List.of(), null)
@@ -58,7 +67,32 @@ final class ParquetColumnResolver {
     return columns;
   }
 
-  static boolean matchesByPosition(ScanSpec scan) {
+  /** Returns a value that is equal for scans that match, or refuse, the same fields. */
+  static Object matchingRules(ScanSpec scan) {
+    return List.of(matchesByPosition(scan), checksOrder(scan));
+  }
+
+  private static boolean checksOrder(ScanSpec scan) {
+    return scan.tableParameters()
+        .getOrDefault(ScanSpec.IMPALA_PARAMETER, "")
+        .contains(ScanSpec.CHECKS_COLUMN_ORDER);
+  }
+
+  /** Returns whether the name and the position find the same field, also within a struct. */
+  private static boolean isInPlace(GroupType group, int position, String name, DataType type) {
+    Type field = fieldNamed(group, name);
+    if (!Objects.equals(field, fieldAt(group, position))) {
+      return false;
+    }
+    if (field == null || field.isPrimitive() || !(type instanceof DataType.StructType struct)) {
+      return true;
+    }
+    List<DataType.StructType.Field> parts = struct.fields();
+    return IntStream.range(0, parts.size())
+        .allMatch(i -> isInPlace(field.asGroupType(), i, parts.get(i).name(), parts.get(i).type()));
+  }
+
+  private static boolean matchesByPosition(ScanSpec scan) {
     return "true".equalsIgnoreCase(scan.tableParameters().get(MATCH_BY_POSITION_PROPERTY));
   }
 
@@ -69,7 +103,7 @@ final class ParquetColumnResolver {
         : fieldNamed(schema, column.name());
   }
 
-  private static @Nullable Type fieldAt(MessageType schema, int position) {
+  private static @Nullable Type fieldAt(GroupType schema, int position) {
     return position < schema.getFieldCount() ? schema.getType(position) : null;
   }
 

@@ -95,7 +95,7 @@ public final class ParquetReaders {
       IdleArrays idleArrays)
       throws IOException {
     CachedSplit cachedSplit =
-        new CachedSplit(fileSystem, split, scan, ParquetColumnResolver::matchesByPosition);
+        new CachedSplit(fileSystem, split, scan, ParquetColumnResolver::matchingRules);
     FileReader cachedRows = cachedSplit.tryOpen(List.of(), bound, batchSize, memory);
     if (cachedRows != null) {
       return cachedRows;

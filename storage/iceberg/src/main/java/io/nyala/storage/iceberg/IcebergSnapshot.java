@@ -11,6 +11,7 @@ import io.nyala.spi.catalog.TableStatistics;
 import io.nyala.spi.catalog.TableVersion;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.source.FieldId;
 import io.nyala.storage.format.FileFormat;
 import io.nyala.storage.iceberg.IcebergTables.MetadataKey;
 import java.time.Instant;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.iceberg.HistoryEntry;
 import org.apache.iceberg.Schema;
@@ -149,11 +151,8 @@ public final class IcebergSnapshot {
    */
   public boolean hasCurrentColumnNames() {
     return schema.idToName().entrySet().stream()
-        .allMatch(
-            field ->
-                field
-                    .getValue()
-                    .equalsIgnoreCase(metadata.schema().findColumnName(field.getKey())));
+        .allMatch(field ->
+            field.getValue().equalsIgnoreCase(metadata.schema().findColumnName(field.getKey())));
   }
 
   /**
@@ -274,5 +273,12 @@ public final class IcebergSnapshot {
 
   public Schema schema() {
     return schema;
+  }
+
+  /** Returns the type of a field that SQL sees as STRING, although files store it otherwise. */
+  public Optional<String> storedTypeOfText(String path) {
+    return Optional.ofNullable(schema.caseInsensitiveFindField(path))
+        .filter(field -> IcebergTypes.textFormOf(field.type()) != FieldId.TextForm.NONE)
+        .map(field -> field.type().toString());
   }
 }

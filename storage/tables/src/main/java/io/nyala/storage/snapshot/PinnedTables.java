@@ -79,6 +79,11 @@ public interface PinnedTables {
     return Map.of();
   }
 
+  /** See {@link QuerySnapshot#storedTypeOfText}. */
+  default Optional<String> storedTypeOfText(TableSnapshot table, String path) {
+    return Optional.empty();
+  }
+
   /** Adds the format's own defaults and constraints to those from the metastore. */
   default InsertRules insertRules(TableSnapshot table, InsertRules stored) {
     return stored;

@@ -59,16 +59,10 @@ public final class QuerySnapshot implements CatalogSnapshot {
 
   private static final int MAX_LISTING_ATTEMPTS = 10;
 
-  /**
-   * If a table's statistics lack its size, the files of up to this many partitions are listed to
-   * compute the size.
-   */
+  /** The most partitions that are listed for the size of a table whose statistics lack it. */
   public static final int MAX_PARTITIONS_TO_LIST_FOR_SIZE = 200;
 
-  /**
-   * Cache key for the files of one partition of a transactional table. {@code readsRowIds} is true
-   * if the query reads ROW__ID.
-   */
+  /** Identifies the files of a transactional partition, for a query with or without ROW__ID. */
   private record VersionedFilesKey(TableName table, String location, boolean readsRowIds) {}
 
   private final Catalog catalog;
@@ -306,6 +300,11 @@ public final class QuerySnapshot implements CatalogSnapshot {
   @Override
   public Map<String, List<String>> columnAliases(TableSnapshot table) {
     return pinnedKindOf(table).columnAliases(table);
+  }
+
+  @Override
+  public Optional<String> storedTypeOfText(TableSnapshot table, String path) {
+    return pinnedKindOf(table).storedTypeOfText(table, path);
   }
 
   @Override

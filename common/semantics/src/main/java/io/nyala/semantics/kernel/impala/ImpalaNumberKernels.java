@@ -155,4 +155,9 @@ public final class ImpalaNumberKernels {
         a, b, aScale, bScale, precision, scale, state.scratch, result, state.failed);
     state.check(b.isZero());
   }
+
+  /** Returns the bits of a number. The two zeros get one key, and NaN gets one for each side. */
+  public static long nanKey(double value, long side) {
+    return Double.doubleToLongBits(value + 0.0) + (Double.isNaN(value) ? side : 0);
+  }
 }

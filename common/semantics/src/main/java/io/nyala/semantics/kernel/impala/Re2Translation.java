@@ -64,6 +64,27 @@ public final class Re2Translation {
     }
   }
 
+  /** Translates a pattern of LIKE, in which a backslash escapes any character. */
+  public static void likePattern(ByteRange pattern, BytesBuilder result) {
+    result.append("(?s)^");
+    for (int at = 0; at < pattern.length; at++) {
+      byte character = pattern.at(at);
+      if (character == '%' || character == '_') {
+        result.append(character == '%' ? ".*" : ".");
+        continue;
+      }
+      at += character == '\\' ? 1 : 0;
+      if (at < pattern.length) {
+        byte literal = pattern.at(at);
+        if (literal >= 0 && !Character.isLetterOrDigit(literal)) {
+          result.append((byte) '\\');
+        }
+        result.append(literal);
+      }
+    }
+    result.append("\\z");
+  }
+
   private static boolean enablesMultiline(ByteRange pattern, int at) {
     int flag = at + 2;
     if (!startsWith(pattern, at, "(?")) {

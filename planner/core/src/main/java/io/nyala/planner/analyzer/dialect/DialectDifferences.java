@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.calcite.rex.RexNode;
@@ -53,7 +54,11 @@ public final class DialectDifferences {
   private static final List<Difference> ALL = new ArrayList<>();
   private static final Map<String, List<Difference>> BY_NAME = new HashMap<>();
 
+  private static final Set<String> DECIMAL_CALLS =
+      Set.of("+", "-", "*", "/", "%", "mod", "avg", "sum", "round", "dround", Invocation.CAST);
+
   static {
+    addPadding();
     addOperators();
     addCasts();
     addMath();
@@ -74,6 +79,24 @@ public final class DialectDifferences {
     return BY_NAME.getOrDefault(call.name(), List.of()).stream()
         .filter(difference -> difference.applies().test(call))
         .findFirst();
+  }
+
+  /**
+   * Returns whether Impala's option DECIMAL_V2 changes the type, rounding or overflow of a call.
+   */
+  public static boolean dependsOnDecimalVersion(Invocation call) {
+    return DECIMAL_CALLS.contains(call.name())
+        && !(call.name().equals(Invocation.CAST) && call.isText(1))
+        && (call.kind(0) == TypeKind.DECIMAL || call.kind(1) == TypeKind.DECIMAL);
+  }
+
+  /** Converts the sides of an equality that has a difference, so that Hive's equality fits them. */
+  public static List<RexNode> equalityKeys(Invocation equality) {
+    return equality.isFloating(0)
+        ? List.of(
+            equality.call("$$nan_key", equality.at(0), 0),
+            equality.call("$$nan_key", equality.at(1), 1))
+        : ImpalaStrings.withPadding(equality).arguments();
   }
 
   /** Returns a call as Impala answers it, whatever the dialect. */
@@ -114,6 +137,31 @@ public final class DialectDifferences {
 
   private static RexNode prefixed(Invocation call) {
     return call.as("impala_" + call.name());
+  }
+
+  private static void addPadding() {
+    Function<Invocation, RexNode> padded =
+        c -> {
+          Invocation call = ImpalaStrings.withPadding(c);
+          return find(call).isPresent()
+              ? inImpala(call)
+              : AddedCalls.build(call).orElseGet(() -> call.as(call.name()));
+        };
+    add(
+        "= <> < <= > >= <=> nullif if coalesce nvl",
+        ImpalaStrings::mixesCharWithText,
+        "a CHAR beside a STRING or VARCHAR loses its trailing spaces",
+        "it keeps them; equality with a shorter literal is refused",
+        padded);
+    add(
+        "like ilike rlike regexp iregexp regexp_like regexp_extract regexp_replace regexp_match_count"
+            + " substr substring left right split_part instr locate find_in_set concat_ws repeat"
+            + " reverse replace translate upper ucase lower lcase initcap lpad rpad ltrim ascii hex"
+            + " base64encode levenshtein md5 sha1 sha2 murmur_hash fnv_hash",
+        ImpalaStrings::hasChar,
+        "a CHAR loses its trailing spaces",
+        "it keeps them",
+        padded);
   }
 
   private static void addOperators() {
@@ -179,9 +227,7 @@ public final class DialectDifferences {
         c -> c.as("or"));
     add(
         "|| concat",
-        c ->
-            c.arguments().stream()
-                .anyMatch(argument -> Invocation.typeOf(argument).kind() == TypeKind.CHAR),
+        ImpalaStrings::hasChar,
         "a CHAR loses its trailing spaces",
         "it keeps them",
         c ->
@@ -494,7 +540,7 @@ public final class DialectDifferences {
         "like",
         ImpalaStrings::hasOtherEscapes,
         "a backslash escapes only % and _",
-        "any character, if the pattern is a literal",
+        "any character",
         ImpalaStrings::likeWithEscapes);
     add(
         "rlike regexp regexp_like",

@@ -1,14 +1,15 @@
 package io.nyala.planner.analyzer.dialect;
 
+import io.nyala.planner.logical.NyalaFunction;
 import io.nyala.semantics.type.DecimalTypes;
 import io.nyala.semantics.type.TypeCoercion;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.TypeKind;
 import java.util.Map;
+import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexUtil;
 
 /** Gives arithmetic operators Impala's types, with the decimal rules of its option DECIMAL_V2. */
 final class ImpalaArithmetic {
@@ -83,22 +84,22 @@ final class ImpalaArithmetic {
 
   /**
    * Returns the operand of a comparison whose NaN would change the answer, or -1. NaN sorts last,
-   * so only the greater side matters. An operand that cannot be repeated does not count.
+   * so only the greater side matters.
    */
   static int sideThatCanBeNan(Invocation call) {
     int side = call.name().startsWith("<") ? 1 : 0;
     boolean isEquality = call.name().equals("=") || call.name().equals("<>");
-    boolean matters =
-        call.count() == 2 && canBeNan(call, side) && (!isEquality || canBeNan(call, 1 - side));
-    return matters
-            && RexUtil.isDeterministic(call.at(side))
-            && RexUtil.SubQueryFinder.find(call.at(side)) == null
+    return call.count() == 2 && canBeNan(call, side) && (!isEquality || canBeNan(call, 1 - side))
         ? side
         : -1;
   }
 
   private static boolean canBeNan(Invocation call, int position) {
-    return call.isFloating(position) && !(call.at(position) instanceof RexLiteral);
+    boolean isRand =
+        call.at(position) instanceof RexCall inner
+            && inner.getOperator() instanceof NyalaFunction function
+            && !function.isDeterministic();
+    return call.isFloating(position) && !(call.at(position) instanceof RexLiteral) && !isRand;
   }
 
   static RexNode compare(Invocation call) {

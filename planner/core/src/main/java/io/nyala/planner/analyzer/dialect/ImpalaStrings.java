@@ -4,7 +4,11 @@ import static io.nyala.spi.type.DataType.INT;
 import static io.nyala.spi.type.DataType.STRING;
 
 import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.TypeKind;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.calcite.rex.RexNode;
 
 /** Builds Impala's string functions from other functions. */
@@ -41,6 +45,47 @@ final class ImpalaStrings {
         : value;
   }
 
+  static boolean hasChar(Invocation call) {
+    return IntStream.range(0, call.count()).anyMatch(i -> call.kind(i) == TypeKind.CHAR);
+  }
+
+  /** A literal that fills the CHAR does not count in an equality, whose answer is then Hive's. */
+  static boolean mixesCharWithText(Invocation call) {
+    return hasChar(call)
+        && IntStream.range(0, call.count())
+            .anyMatch(i -> call.isText(i) && call.kind(i) != TypeKind.CHAR)
+        && equalLiteral(call)
+            .filter(text -> missingSpaces(call, text) == 0 && !text.endsWith(" "))
+            .isEmpty();
+  }
+
+  /** Returns the STRING literal that a call tests for equality with a CHAR. */
+  private static Optional<String> equalLiteral(Invocation call) {
+    return call.count() == 2 && List.of("=", "<>", "<=>").contains(call.name())
+        ? call.text(call.kind(0) == TypeKind.CHAR ? 1 : 0)
+        : Optional.empty();
+  }
+
+  private static int missingSpaces(Invocation equality, String literal) {
+    DataType type = equality.type(equality.kind(0) == TypeKind.CHAR ? 0 : 1);
+    return ((DataType.CharType) type).length() - literal.codePointCount(0, literal.length());
+  }
+
+  /**
+   * Returns the call with each CHAR as a STRING with its trailing spaces. Refuses an equality that
+   * these spaces make false for every value.
+   */
+  static Invocation withPadding(Invocation call) {
+    if (equalLiteral(call).filter(text -> missingSpaces(call, text) > 0).isPresent()) {
+      throw call.factory()
+          .error(
+              "In Impala, a CHAR keeps its trailing spaces, and never equals a shorter literal. Cast the literal to the CHAR's type, or compare with rtrim of the CHAR");
+    }
+    return call.with(
+        call.name(),
+        call.arguments().stream().map(argument -> padded(call, argument)).toArray(RexNode[]::new));
+  }
+
   /** Returns whether the first match of an expression may be shorter than the longest one. */
   static boolean canMatchShorter(String pattern) {
     return CHOICE.matcher(pattern).find();
@@ -48,22 +93,23 @@ final class ImpalaStrings {
 
   static boolean hasOtherEscapes(Invocation like) {
     return like.count() == 2
-        && like.text(1).filter(text -> OTHER_ESCAPE.matcher(text).find()).isPresent();
+        && like.isText(1)
+        && like.text(1).map(text -> OTHER_ESCAPE.matcher(text).find()).orElse(true);
   }
 
-  /** Builds LIKE or ILIKE with a literal pattern in which a backslash escapes any character. */
+  /** Builds LIKE or ILIKE with a pattern in which a backslash escapes any character. */
   static RexNode likeWithEscapes(Invocation like) {
-    StringBuilder regex = new StringBuilder(like.name().equals("ilike") ? "(?siu)^" : "(?s)^");
-    boolean isEscaped = false;
-    for (int character : like.text(1).orElseThrow().codePoints().toArray()) {
-      if (isEscaped || "%_\\".indexOf(character) < 0) {
-        regex.append("\\x{").append(Integer.toHexString(character)).append('}');
-      } else if (character != '\\') {
-        regex.append(character == '%' ? ".*" : ".");
-      }
-      isEscaped = !isEscaped && character == '\\';
-    }
-    return like.call("rlike", like.at(0), regex + "\\z");
+    boolean ignoresCase = like.name().equals("ilike");
+    RexNode text = ignoresCase ? like.call("lower", like.at(0)) : like.at(0);
+    RexNode pattern = ignoresCase ? like.call("lower", like.at(1)) : like.at(1);
+    RexNode escaped = like.call("rlike", text, like.call("$$like_pattern", pattern));
+    return like.text(1).isPresent()
+        ? escaped
+        : like.call(
+            "if",
+            like.call(">", like.call("instr", pattern, "\\"), 0),
+            escaped,
+            like.call("like", text, pattern));
   }
 
   static RexNode left(Invocation call) {

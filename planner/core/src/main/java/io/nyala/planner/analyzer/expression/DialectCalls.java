@@ -9,6 +9,7 @@ import io.nyala.planner.analyzer.dialect.TimesAsNumbers;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.authorization.AuthorizationMode;
+import io.nyala.planner.context.CallNotes;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.semantics.function.FunctionKind;
@@ -84,9 +85,7 @@ final class DialectCalls {
 
   /** Returns empty if the call is an ordinary call of the registry's entry with its name. */
   Optional<RexNode> scalar(SqlExpression.Call call, List<RexNode> arguments) {
-    if (analysisContext.authorizationMode() != AuthorizationMode.POLICY) {
-      analysisContext.accessTracker().callNotes().calledFunctions().add(call.name());
-    }
+    noteCall(call.name());
     if (call.name().equals("sleep")) {
       analysisContext.warn("sleep has no effect: it returns at once");
     }
@@ -95,6 +94,12 @@ final class DialectCalls {
             call.name(), arguments, false, isImpala, new Factory(call.location(), null, false));
     Optional<RexNode> built = build(invocation);
     return isImpala ? AddedCalls.limitToImpalaYears(invocation, built) : built;
+  }
+
+  private void noteCall(String name) {
+    if (analysisContext.authorizationMode() != AuthorizationMode.POLICY) {
+      analysisContext.accessTracker().callNotes().calledFunctions().add(name);
+    }
   }
 
   /**
@@ -142,6 +147,33 @@ final class DialectCalls {
                 new Factory(location, null, false)));
   }
 
+  /** Returns whether the dialect gives a comparison another answer than Hive's. */
+  boolean changes(String operator, RexNode left, RexNode right, Location location) {
+    return (isImpala || analysisContext.isInViewOfDoubtfulDialect())
+        && DialectDifferences.find(comparison(operator, left, right, location)).isPresent();
+  }
+
+  RexNode compare(String operator, RexNode left, RexNode right, Location location) {
+    Invocation call = comparison(operator, left, right, location);
+    return changes(operator, left, right, location)
+        ? build(call).orElseThrow()
+        : callBuilder.call(operator, call.arguments(), location);
+  }
+
+  private Invocation comparison(String operator, RexNode left, RexNode right, Location location) {
+    return new Invocation(
+        operator, List.of(left, right), false, isImpala, new Factory(location, null, false));
+  }
+
+  /** Returns the two sides of IN with a subquery as values that Hive's equality can compare. */
+  List<RexNode> toEqualityKeys(RexNode value, RexNode column, Location location) {
+    if (!changes("=", value, column, location)) {
+      return List.of(value, column);
+    }
+    analysisContext.requireKnownDialect();
+    return DialectDifferences.equalityKeys(comparison("=", value, column, location));
+  }
+
   RexNode aggregate(SqlExpression.Call call, List<RexNode> arguments, Aggregator aggregator) {
     if (callBuilder.spark().isPresent()
         && call.name().equals("min")
@@ -167,8 +199,14 @@ final class DialectCalls {
     }
     boolean warnsOfAll =
         Boolean.parseBoolean(analysisContext.plannerContext().setting(WARNINGS_SETTING, "false"));
-    if (isImpala || warnsOfAll) {
+    if (isImpala && DialectDifferences.dependsOnDecimalVersion(call)) {
+      noteCall(CallNotes.DECIMAL_V2);
+    }
+    if (isImpala || warnsOfAll || analysisContext.isInViewOfDoubtfulDialect()) {
       Optional<DialectDifferences.Difference> difference = DialectDifferences.find(call);
+      if (difference.isPresent()) {
+        analysisContext.requireKnownDialect();
+      }
       if (difference.isPresent() && warnsOfAll) {
         analysisContext.warn(difference.get().warning(call.name()));
       }
@@ -186,6 +224,7 @@ final class DialectCalls {
    * otherwise change the session's time zone in order to see rows or values that the policy hides.
    */
   RexNode currentTime(String function, Location location) {
+    noteCall(function);
     if (analysisContext.authorizationMode() != AuthorizationMode.POLICY) {
       return callBuilder.call(function, List.of(), location);
     }

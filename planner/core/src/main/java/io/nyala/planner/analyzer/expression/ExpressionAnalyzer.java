@@ -240,10 +240,10 @@ public final class ExpressionAnalyzer {
       return analyzeSimpleCase(simple);
     }
     if (expression instanceof SqlExpression.Between between) {
-      return analyzeBetween(between);
+      return comparisons().analyzeBetween(between);
     }
     if (expression instanceof SqlExpression.InList in) {
-      return analyzeInList(in);
+      return comparisons().analyzeInList(in);
     }
     if (expression instanceof SqlExpression.ScalarSubquery
         || expression instanceof SqlExpression.InSubquery
@@ -553,6 +553,7 @@ public final class ExpressionAnalyzer {
     }
     ForeignSpellings.checkDatePattern(analysisContext, call);
     StrictMode.checkComparison(analysisContext, call.name(), arguments);
+    arguments = comparisons().normalizeArguments(call, arguments);
     Optional<RexNode> inDialect = dialectCalls.scalar(call, arguments);
     if (inDialect.isPresent()) {
       return inDialect.get();
@@ -714,8 +715,7 @@ public final class ExpressionAnalyzer {
     List<RexNode> conditions = new ArrayList<>();
     for (SqlExpression.Branch branch : simple.branches()) {
       conditions.add(
-          callBuilder
-              .comparisonBuilder()
+          comparisons()
               .buildCaseEqualityTest(operand, analyze(branch.when()), branch.when().location()));
     }
     return buildCase(
@@ -739,46 +739,13 @@ public final class ExpressionAnalyzer {
     return callBuilder.buildCase(conditions, results, location);
   }
 
-  private RexNode analyzeBetween(SqlExpression.Between between) {
-    RexNode value = analyze(between.value());
-    RexNode low = analyze(between.low());
-    RexNode high = analyze(between.high());
-    RexNode range =
-        callBuilder.comparisonBuilder().buildBetween(value, low, high, between.location());
-    return between.negated() ? callBuilder.not(range) : range;
+  private ComparisonAnalyzer comparisons() {
+    return new ComparisonAnalyzer(
+        this, new StoredTypeConstants(analysisContext, scope, aggregateCollector));
   }
 
-  private RexNode analyzeInList(SqlExpression.InList in) {
-    if (in.value() instanceof SqlExpression.Row row) {
-      return analyzeRowInList(row, in);
-    }
-    return callBuilder
-        .comparisonBuilder()
-        .buildInList(analyze(in.value()), analyze(in.elements()), in.location());
-  }
-
-  private RexNode analyzeRowInList(SqlExpression.Row row, SqlExpression.InList in) {
-    List<RexNode> left = analyze(row.fields());
-    List<RexNode> alternatives = new ArrayList<>();
-    for (SqlExpression element : in.elements()) {
-      if (!(element instanceof SqlExpression.Row right)
-          || right.fields().size() != row.fields().size()) {
-        throw SemanticErrors.at(
-            ErrorCode.ARGUMENT_TYPE,
-            element.location(),
-            "The left side of IN has "
-                + row.fields().size()
-                + " values, so each entry of the IN list must be a row with the same number of"
-                + " values");
-      }
-      List<RexNode> fieldEqualities = new ArrayList<>();
-      for (int i = 0; i < left.size(); i++) {
-        fieldEqualities.add(
-            callBuilder.call(
-                "=", List.of(left.get(i), analyze(right.fields().get(i))), element.location()));
-      }
-      alternatives.add(callBuilder.andOr(true, fieldEqualities));
-    }
-    return callBuilder.andOr(false, alternatives);
+  /** Builds the equality of two columns of USING. */
+  public RexNode buildEquality(RexNode left, RexNode right, Location location) {
+    return comparisons().buildEquality(left, right, location);
   }
 }

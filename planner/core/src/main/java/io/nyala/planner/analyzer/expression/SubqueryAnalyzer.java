@@ -408,27 +408,30 @@ final class SubqueryAnalyzer {
     ComparisonBuilder comparisons = callBuilder.comparisonBuilder();
     boolean typesUnchanged = true;
     for (int i = 0; i < left.size(); i++) {
-      DataType right = subquery.fields().get(i).type();
-      DataType leftType = CallBuilder.typeOf(left.get(i));
+      RexNode field = RexInputRef.of(i, subquery.rel().getRowType());
+      List<RexNode> sides =
+          isEquality
+              ? expressionAnalyzer.dialectCalls().toEqualityKeys(left.get(i), field, location)
+              : List.of(left.get(i), field);
+      RexNode column = sides.get(1);
+      DataType right =
+          column.equals(field) ? subquery.fields().get(i).type() : CallBuilder.typeOf(column);
+      DataType leftType = CallBuilder.typeOf(sides.get(0));
       callBuilder.spark().ifPresent(rules -> rules.checkSubqueryComparison(leftType, right));
       DataType type =
           TypeCoercion.comparisonType(leftType, right)
               .orElseThrow(
                   () -> ComparisonBuilder.incomparableTypesError(leftType, right, location));
-      RexNode column = RexInputRef.of(i, subquery.rel().getRowType());
       boolean usesUnmatched = isEquality && hasUnmatchedNumber(left.get(i), column);
       ComparisonKeys.requireComparableParts(leftType, right, location);
       UnaryOperator<RexNode> toKey =
-          comparisons
-              .keys()
-              .find(List.of(left.get(i), column), type)
-              .orElse(it -> callBuilder.convert(it, type));
+          comparisons.keys().find(sides, type).orElse(it -> callBuilder.convert(it, type));
       UnaryOperator<RexNode> conversion =
           value -> usesUnmatched ? orUnmatched(value, toKey.apply(value)) : toKey.apply(value);
-      converted.add(conversion.apply(left.get(i)));
+      converted.add(conversion.apply(sides.get(0)));
       projected.add(conversion.apply(column));
       names.add("_c" + i);
-      typesUnchanged &= projected.get(i).equals(column);
+      typesUnchanged &= projected.get(i).equals(field);
       if (isEquality && !usesUnmatched && ComparisonBuilder.conversionCanYieldNull(column, type)) {
         conditions.add(comparisons.buildIsNullOrConvertible(column, projected.get(i)));
       }

@@ -277,7 +277,11 @@ public final class RelationAnalyzer {
       List<RexNode> keys = List.of(scope.localReference(leftKey), scope.localReference(rightKey));
       conditions.add(
           new NullPartitionConditions(scope, callBuilder)
-              .adjust("=", keys, callBuilder.call("=", keys, column.location())));
+              .adjust(
+                  "=",
+                  keys,
+                  new ExpressionAnalyzer(analysisContext, scope)
+                      .buildEquality(keys.get(0), keys.get(1), column.location())));
     }
     RelNode rel =
         createLogicalJoin(

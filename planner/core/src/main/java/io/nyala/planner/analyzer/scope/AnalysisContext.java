@@ -392,6 +392,21 @@ public final class AnalysisContext {
     return textSettings.dialect();
   }
 
+  /** See {@link TextSettings#hasDoubtfulDialect}. Policies always read such a view as Hive does. */
+  public boolean isInViewOfDoubtfulDialect() {
+    return textSettings.hasDoubtfulDialect() && authorizationMode == AuthorizationMode.VIEW;
+  }
+
+  /** Refuses a construct with two meanings if the text's dialect is doubtful. */
+  public void requireKnownDialect() {
+    if (isInViewOfDoubtfulDialect()) {
+      throw SemanticErrors.withoutLocation(
+          ErrorCode.NOT_SUPPORTED,
+          "The view %s seems to come from Impala, and has another meaning in Hive. Run ALTER VIEW %1$s SET TBLPROPERTIES ('%s' = 'impala'), or set 'hive'"
+              .formatted(enclosingViews.getLast(), SqlDialect.SETTING));
+    }
+  }
+
   /**
    * Returns the value of a setting that changes the meaning of SQL text; see {@link TextSettings}.
    * A view that is being defined remembers the value, so call this method only where the setting

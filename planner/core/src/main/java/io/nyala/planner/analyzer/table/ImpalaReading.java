@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rex.RexNode;
 
@@ -85,6 +86,9 @@ public final class ImpalaReading {
     }
     Map<String, String> parameters = new HashMap<>(table.parameters());
     StringBuilder value = new StringBuilder(Boolean.toString(applies));
+    if (applies && expectsOtherMatching()) {
+      value.append(',').append(ScanSpec.CHECKS_COLUMN_ORDER);
+    }
     for (int i = 0; i < table.columns().size(); i++) {
       if (readByPolicy.contains(table.columns().get(i).name())) {
         value.append(',').append(i);
@@ -171,22 +175,47 @@ public final class ImpalaReading {
     return values.equals(Projection.allFields(scan)) ? scan : Projection.of(scan, values);
   }
 
-  /** Refuses Parquet files that Impala would read differently. */
+  /**
+   * Returns whether the query option, or else Impala's default, matches Parquet columns in another
+   * way than the table does. Without the option, the table's property confirms its way.
+   */
+  private boolean expectsOtherMatching() {
+    String byPosition = table.fileParameters().get("parquet.column.index.access");
+    String option =
+        context
+            .plannerContext()
+            .setting("parquet_fallback_schema_resolution", "")
+            .replaceAll("['\"\\s]", "");
+    return option.isEmpty()
+        ? byPosition == null
+        : !option.matches(Boolean.parseBoolean(byPosition) ? "(?i)position|0" : "(?i)name|1");
+  }
+
+  /** Refuses a table that Impala would read differently. The readers check the other files. */
   void check() {
-    if (!applies) {
-      return;
+    if (context.isInViewOfDoubtfulDialect() && isSharedWithImpala(table)) {
+      List<Column> keys = table.partitionColumns();
+      if (hasMovedColumns()
+          || IntStream.range(0, keys.size())
+              .anyMatch(i -> isTextKey(keys.get(i)) && hasDefaultPartition(i))) {
+        context.requireKnownDialect();
+      }
     }
-    List<Column> read =
-        table.columns().stream().filter(column -> columns.contains(column.name())).toList();
-    if (!read.isEmpty()
-        && table.matchesParquetByDefault()
-        && context.plannerContext().catalog().hasMovedColumns(table)) {
+    if (applies && hasMovedColumns()) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Cannot read "
               + tableInMessages()
-              + " in the dialect impala: Impala matches Parquet columns by position and Hive by name, and a file has other names there. Set the table property parquet.column.index.access to true for positions, or to false for names");
+              + " in the dialect impala: "
+              + ScanSpec.OTHER_COLUMN_ORDER);
     }
+  }
+
+  private boolean hasMovedColumns() {
+    return table.storage().kind() == StorageFormat.Kind.PARQUET
+        && table.columns().stream().anyMatch(column -> columns.contains(column.name()))
+        && expectsOtherMatching()
+        && context.plannerContext().catalog().hasMovedColumns(table);
   }
 
   private static boolean dependsOnDialect(DataType type) {

@@ -69,6 +69,11 @@ public final class DistributedQueryRunner implements QueryRunner {
   }
 
   @Override
+  public SiteHive siteHive() {
+    return siteHive.get();
+  }
+
+  @Override
   public int executorCount(PoolShare pool) {
     return Math.max(1, membership.executorsOf(pool).size());
   }

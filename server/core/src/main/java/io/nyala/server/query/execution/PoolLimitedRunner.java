@@ -23,6 +23,7 @@ import io.nyala.spi.plan.DistributedPlan;
 import io.nyala.spi.plan.PlanNode;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.session.SiteHive;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.workload.PoolShare;
 import java.util.HashMap;
@@ -57,6 +58,11 @@ public final class PoolLimitedRunner implements QueryRunner, AutoCloseable {
     this.runner = runner;
     this.pools = pools;
     this.queues = queues;
+  }
+
+  @Override
+  public SiteHive siteHive() {
+    return runner.siteHive();
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.workload.StatementWorkload;
 import io.nyala.spi.plan.DistributedPlan;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.session.SiteHive;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.workload.PoolShare;
 import java.util.List;
@@ -193,5 +194,10 @@ public interface QueryRunner {
     public RunReport {
       metricsByNode = Map.copyOf(metricsByNode);
     }
+  }
+
+  /** Returns the Hive as which the executors read files. */
+  default SiteHive siteHive() {
+    return SiteHive.DEFAULT;
   }
 }

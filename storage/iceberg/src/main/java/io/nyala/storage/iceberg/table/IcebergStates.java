@@ -211,6 +211,12 @@ public final class IcebergStates implements PinnedTables {
   }
 
   @Override
+  public Optional<String> storedTypeOfText(TableSnapshot table, String path) {
+    return Optional.ofNullable(icebergSnapshots.get(new StateKey(table.name(), table.snapshotId())))
+        .flatMap(state -> state.storedTypeOfText(path));
+  }
+
+  @Override
   public InsertRules insertRules(TableSnapshot table, InsertRules stored) {
     return stateOf(query, table).withWriteDefaults(stored);
   }
