@@ -602,10 +602,8 @@ final class EncryptionZonesTest extends ZoneFixture {
       // The metastore makes calls for the statement too, but it only examines and creates
       // directories.
       assertThat(lines)
-          .filteredOn(
-              line ->
-                  line.contains("callerContext")
-                      || line.matches(".*cmd=(open|create|rename|delete).*"))
+          .filteredOn(line ->
+              line.contains("callerContext") || line.matches(".*cmd=(open|create|rename|delete).*"))
           .as(sql)
           .isNotEmpty()
           .allMatch(line -> line.matches(".*\tcallerContext=" + statement.queryId() + "\\b.*"));
@@ -624,5 +622,27 @@ final class EncryptionZonesTest extends ZoneFixture {
     assertThat(ask("alter table t rename to " + database + "_other.t").error())
         .contains("encryption zone");
     assertThat(rows()).isEqualTo("[[a]]");
+  }
+
+  @Test
+  void mergedFilesKeepTheirAcls() throws IOException {
+    run("create external table t (s string) location '$/t' " + PLAIN);
+    for (String name : List.of("a1", "a2", "b1", "b2", "c1", "c2")) {
+      write("t/" + name, name);
+      if (!name.startsWith("c")) {
+        addAcl("t/" + name, name.startsWith("a") ? "user:ann:---" : "user:bob:---");
+      }
+    }
+    addAcl("t", "default:user:eve:rwx");
+    run("alter table t concatenate");
+    List<String> acls = new ArrayList<>();
+    for (FileStatus file : below("t")) {
+      acls.add(
+          contents("t/" + file.getPath().getName()).getFirst().replace("\n", "")
+              + hdfs.getAclStatus(file.getPath()).getEntries());
+    }
+    assertThat(acls)
+        .containsExactlyInAnyOrder(
+            "a1a2[user:ann:---, group::r--]", "b1b2[user:bob:---, group::r--]", "c1c2[]");
   }
 }

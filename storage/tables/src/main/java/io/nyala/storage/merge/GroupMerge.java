@@ -19,6 +19,7 @@ import java.util.Optional;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.AclEntry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,8 +99,8 @@ public final class GroupMerge {
   }
 
   /**
-   * Copies the owning group and the permissions of an input to the output. Returns the status that
-   * the output had before this change.
+   * Copies the owning group, the ACL and the permissions of an input to the output. Returns the
+   * status that the output had before this change.
    */
   private FileStatus copyPermissions(Path input, Path output) throws IOException {
     FileSystem fileSystem = context.hdfs().fileSystem(output);
@@ -108,10 +109,24 @@ public final class GroupMerge {
     if (!created.getGroup().equals(wanted.getGroup())) {
       fileSystem.setOwner(output, null, wanted.getGroup());
     }
-    if (!created.getPermission().equals(wanted.getPermission())) {
+    List<AclEntry> acl = aclOf(fileSystem, wanted);
+    boolean hasOtherAcl = !aclOf(fileSystem, created).equals(acl);
+    if (hasOtherAcl) {
+      fileSystem.removeAcl(output); // It stems from the default ACL of the directory.
+      if (!acl.isEmpty()) {
+        fileSystem.modifyAclEntries(output, acl);
+      }
+    }
+    // The group's bits are the mask of an ACL, so they are set last.
+    if (hasOtherAcl || !created.getPermission().equals(wanted.getPermission())) {
       fileSystem.setPermission(output, wanted.getPermission());
     }
     return created;
+  }
+
+  /** Returns the entries of a file's ACL that its permission bits do not show. */
+  static List<AclEntry> aclOf(FileSystem fileSystem, FileStatus file) throws IOException {
+    return file.hasAcl() ? fileSystem.getAclStatus(file.getPath()).getEntries() : List.of();
   }
 
   /**

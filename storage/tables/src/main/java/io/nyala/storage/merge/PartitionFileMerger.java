@@ -139,7 +139,7 @@ final class PartitionFileMerger {
 
   /**
    * Returns a key that is equal for files that may be merged: the {@link
-   * FileConcatenator#compatibilityKey} plus the file's directory, bucket and permissions. The
+   * FileConcatenator#compatibilityKey} plus the file's directory, bucket, permissions and ACL. The
    * directory matters because a SKEWED BY table may keep the rows of each skewed value in a
    * separate directory. Returns empty if the file is still being written, is damaged, or has just
    * been removed.
@@ -157,7 +157,8 @@ final class PartitionFileMerger {
               isStaged ? location : path.getParent(),
               bucketOf(file),
               status.getPermission(),
-              status.getGroup());
+              status.getGroup(),
+              GroupMerge.aclOf(context.hdfs().fileSystem(path), status));
       return concatenator.compatibilityKey(file).map(format -> List.of(locationKey, format));
     } catch (NyalaException e) {
       throw e;
