@@ -223,4 +223,24 @@ class MysqlTablesTest {
     lab.run("INSERT INTO one SELECT * FROM copy_two");
     assertThat(lab.run("SELECT * FROM copy_two EXCEPT SELECT * FROM one")).isEqualTo("[]");
   }
+
+  @ParameterizedTest
+  @EnumSource
+  void aZeroDateIsNullOnlyOnRequest(AddOn driver) throws Exception {
+    DatabaseLab lab = LABS.get(driver);
+    lab.execute(
+        "CREATE TABLE zeros (id int, d date, t datetime)",
+        "INSERT INTO zeros VALUES (1, NULL, NULL), (2, '0000-00-00', '0000-00-00 00:00:00')");
+    lab.define("zeros", "");
+    lab.define("declared_zeros", "(id int, d date, t timestamp)", "table", "zeros");
+    String url = lab.url + "&zeroDateTimeBehavior=convertToNull";
+    lab.define("converted_zeros", "", "table", "zeros", "jdbc.url", url);
+    assertThat(lab.run("SELECT d, t FROM zeros WHERE id = 1")).isEqualTo("[[null, null]]");
+    for (String column : List.of("d", "t")) {
+      assertThat(lab.admin.ask("SELECT " + column + " FROM zeros").error()).contains("0000-00-00");
+    }
+    for (String table : List.of("declared_zeros", "converted_zeros")) {
+      assertThat(lab.run("SELECT d, t FROM " + table)).isEqualTo("[[null, null], [null, null]]");
+    }
+  }
 }

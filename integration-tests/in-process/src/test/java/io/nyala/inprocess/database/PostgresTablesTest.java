@@ -756,4 +756,36 @@ class PostgresTablesTest {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
   }
+
+  @Test
+  void inferredTypesChangeNoValue() throws Exception {
+    lab.execute(
+        "CREATE TABLE drifting (id int, n numeric, m numeric(5,1), v varchar(2), c char(2), d date)",
+        "INSERT INTO drifting VALUES (1, 1 / 3.0, 1.5, 'é😀', 'a', NULL), (2, 1 / 30000.0, 2, '', '', NULL)");
+    lab.define("drifting", "");
+    lab.define(
+        "casting",
+        "(id int, n decimal(38,18), m decimal(5,1), v varchar(2), c char(2), d date)",
+        "table",
+        "drifting");
+    lab.execute(
+        "ALTER TABLE drifting ALTER m TYPE numeric(6,2), ALTER v TYPE text, ALTER c TYPE char(3)",
+        "INSERT INTO drifting VALUES (3, 1e-20, 1.25, 'abc', 'abc', '2026-01-01')");
+    assertThat(lab.run("SELECT n, m, v, length(c), d FROM drifting WHERE id < 3 ORDER BY id"))
+        .isEqualTo(
+            "[[0.333333333333333333, 1.5, é😀, 1, null], [0.000033333333333333, 2, , 0, null]]");
+    for (String column : List.of("n", "m", "v", "c")) {
+      assertThat(error("SELECT " + column + " FROM drifting")).contains("Its inferred type");
+    }
+    lab.execute("ALTER TABLE drifting ALTER d TYPE timestamp");
+    assertThat(error("SELECT d FROM drifting")).contains("Change the column to timestamp");
+    String cast = "[[1.3, ab, 2026-01-01]]";
+    String query = "SELECT t.m, t.v, string(t.d) FROM %s WHERE t.id = 3 AND t.n = 0";
+    assertThat(lab.run(query.formatted("drifting i JOIN casting t ON i.id = t.id")))
+        .isEqualTo(cast);
+    assertThat(error("SELECT i.v FROM casting t JOIN drifting i ON i.id = t.id"))
+        .contains("Its inferred type");
+    lab.run("ALTER TABLE drifting SET TBLPROPERTIES ('nyala.inferred.types'='false')");
+    assertThat(lab.run(query.formatted("drifting t"))).isEqualTo(cast);
+  }
 }

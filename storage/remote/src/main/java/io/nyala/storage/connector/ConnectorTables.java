@@ -168,6 +168,7 @@ public final class ConnectorTables implements RemoteDatabases.TableSource {
                 new RemoteTable(
                     RemoteTableKind.JDBC, name, schema.owner(), List.of(), parameters))));
     parameters.put(RemoteTableKind.HANDLER_PARAMETER, RemoteTableKind.JDBC.handlerClass());
+    parameters.put(JdbcProperties.INFERRED_TYPES, "true");
     parameters.put("EXTERNAL", "TRUE");
     return MetastoreObjects.table(
         name, schema.owner(), TableKind.EXTERNAL_TABLE, descriptor, new ArrayList<>(), parameters);

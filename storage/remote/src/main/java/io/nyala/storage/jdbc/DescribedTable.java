@@ -4,6 +4,8 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.RemoteTable;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.type.DataType;
+import io.nyala.storage.jdbc.dialect.ComparisonAgreement;
 import io.nyala.storage.jdbc.dialect.DatabaseColumn;
 import io.nyala.storage.jdbc.dialect.DatabaseDialect;
 import io.nyala.storage.jdbc.dialect.TextComparisonSupport;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * A JDBC table together with the column metadata that its database currently reports. The metadata
@@ -75,8 +78,7 @@ record DescribedTable(
     }
     List<DatabaseColumn> matched =
         table.columns().isEmpty() ? columns : matchColumns(table, columns);
-    SourceTable source =
-        new SourceTable(from, matched, name.isPresent() ? refusals(table, matched) : Map.of());
+    SourceTable source = new SourceTable(from, matched, refusals(table, matched, name.isPresent()));
     return new DescribedTable(
         table, login, name, source, columns, dialect.queryTextRules(connection));
   }
@@ -116,23 +118,64 @@ record DescribedTable(
   }
 
   /**
-   * Returns an error for each column that was matched only by its position. The list of columns may
-   * name the results of a query. In a table, another name can also mean other data.
+   * Returns an error for each column that statements must not use:
+   *
+   * <ul>
+   *   <li>It was matched only by its position. The list of columns may name the results of a query,
+   *       but in a table, another name can also mean other data.
+   *   <li>Its type was inferred, and the database has since changed to another kind of type.
+   * </ul>
    */
-  private static Map<Integer, String> refusals(RemoteTable table, List<DatabaseColumn> matched) {
-    Map<String, String> mapping = new JdbcProperties(table).columnMapping();
+  private static Map<Integer, String> refusals(
+      RemoteTable table, List<DatabaseColumn> matched, boolean needsNames) {
+    boolean isInferred = new JdbcProperties(table).hasInferredTypes();
     Map<Integer, String> refusals = new HashMap<>();
     for (int i = 0; i < table.columns().size(); i++) {
-      String name = table.columns().get(i).name();
-      if (!matched.get(i).name().equalsIgnoreCase(mapping.getOrDefault(name, name))) {
+      Column column = table.columns().get(i);
+      DatabaseColumn real = matched.get(i);
+      if (needsNames && isMatchedByPosition(table, column, real)) {
         refusals.put(
             i,
             ("The database has no column for %s of table %s. Correct the name, or add"
                     + " %1$s=<its name in the database> to the table property %s")
-                .formatted(name, table.name(), JdbcProperties.COLUMN_MAPPING));
+                .formatted(column.name(), table.name(), JdbcProperties.COLUMN_MAPPING));
+      } else if (isInferred && !ValueReaders.noticesChanges(real, column.type())) {
+        refusals.put(
+            i,
+            ("Column %s of table %s has the type %s in the database, whose values %s could change."
+                    + " Change the column to %s, or set the table property %s to false to cast them")
+                .formatted(
+                    column.name(),
+                    table.name(),
+                    real.typeName(),
+                    column.type().hiveName(),
+                    real.hiveType().hiveName(),
+                    JdbcProperties.INFERRED_TYPES));
       }
     }
     return refusals;
+  }
+
+  static boolean isMatchedByPosition(RemoteTable table, Column column, DatabaseColumn real) {
+    Map<String, String> mapping = new JdbcProperties(table).columnMapping();
+    return !real.name().equalsIgnoreCase(mapping.getOrDefault(column.name(), column.name()));
+  }
+
+  /** Returns whether the values of this table are the same under the properties of another. */
+  boolean isReadableAsPartOf(DescribedTable other) {
+    return new JdbcProperties(table).hasInferredTypes()
+            == new JdbcProperties(other.table).hasInferredTypes()
+        || IntStream.range(0, table.columns().size())
+            .allMatch(i -> {
+              DatabaseColumn real = source.columns().get(i);
+              DataType type = table.columns().get(i).type();
+              return type.equals(DataType.STRING)
+                  || type.equals(DataType.BINARY)
+                  || (real.keepsValuesWhenReadAs(type)
+                      && (!ValueReaders.isTime(real.kind())
+                          || dialect().comparisonAgreement(real, textRules)
+                              == ComparisonAgreement.EXACT));
+            });
   }
 
   /**

@@ -110,7 +110,8 @@ public final class JdbcHandler implements RemoteHandler {
     for (int i = 0; i < complete.columns().size(); i++) {
       Column column = complete.columns().get(i);
       DatabaseColumn real = described.source().columns().get(i);
-      if (described.source().refusals().containsKey(i)) {
+      if (described.source().refusals().containsKey(i)
+          && DescribedTable.isMatchedByPosition(complete, column, real)) {
         throw table.invalidPropertyError(
             JdbcProperties.COLUMN_MAPPING,
             "lacks the column %s, which the database does not have. Correct its name, or add %1$s=%2$s to show the column at its position"
@@ -124,6 +125,9 @@ public final class JdbcHandler implements RemoteHandler {
     var unused = new JdbcProperties(table).fetchSize();
     JdbcUrl url = described.login().url();
     Map<String, String> properties = new HashMap<>(table.properties());
+    if (table.columns().isEmpty()) {
+      properties.putIfAbsent(JdbcProperties.INFERRED_TYPES, "true");
+    }
     properties.putIfAbsent(JdbcProperties.DATABASE_TYPE, url.dialect().databaseType());
     properties.putIfAbsent(JdbcProperties.DRIVER, url.dialect().driverClassName(url));
     return complete.withProperties(properties);

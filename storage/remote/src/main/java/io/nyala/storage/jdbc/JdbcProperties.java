@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Reads and checks the properties of a JDBC table. The property names, except {@link
- * #SPLIT_COLUMN_IS_FIXED}, are those of Hive's class {@code Constants}.
+ * #SPLIT_COLUMN_IS_FIXED} and {@link #INFERRED_TYPES}, are those of Hive's class {@code Constants}.
  */
 public record JdbcProperties(RemoteTable table) {
   public static final String DATABASE_TYPE = "hive.sql.database.type";
@@ -27,6 +27,10 @@ public record JdbcProperties(RemoteTable table) {
   public static final String QUERY = "hive.sql.query";
   public static final String SCHEMA = "hive.sql.schema";
   public static final String CATALOG = "hive.sql.catalog";
+
+  /** Set to true if Nyala has chosen the types of the columns, which then change no value. */
+  public static final String INFERRED_TYPES = "nyala.inferred.types";
+
   static final String COLUMN_MAPPING = "hive.sql.column.mapping";
   static final String FETCH_SIZE = "hive.sql.jdbc.fetch.size";
   static final String SPLIT_COLUMN = "hive.sql.partitionColumn";
@@ -87,10 +91,9 @@ public record JdbcProperties(RemoteTable table) {
     String query =
         table
             .property(QUERY)
-            .orElseThrow(
-                () ->
-                    table.invalidPropertyError(
-                        TABLE, "is missing. Set either this property or " + QUERY));
+            .orElseThrow(() ->
+                table.invalidPropertyError(
+                    TABLE, "is missing. Set either this property or " + QUERY));
     String statement = query.endsWith(";") ? query.substring(0, query.length() - 1) : query;
     if (statement.contains(";")) {
       throw table.invalidPropertyError(
@@ -110,9 +113,23 @@ public record JdbcProperties(RemoteTable table) {
 
   /** Returns whether the table declares that no UPDATE changes its split column. */
   boolean isSplitColumnFixed() {
-    String text = table.property(SPLIT_COLUMN_IS_FIXED).orElse("false");
+    return flag(SPLIT_COLUMN_IS_FIXED);
+  }
+
+  boolean hasInferredTypes() {
+    return flag(INFERRED_TYPES);
+  }
+
+  /** Returns whether MySQL's 0000-00-00 is NULL, as in a cast, or fails the query. */
+  boolean readsZeroDatesAsNull() {
+    return !hasInferredTypes()
+        || table.requiredProperty(URL).matches("(?i).*zeroDateTimeBehavior=convert_?to_?null.*");
+  }
+
+  private boolean flag(String key) {
+    String text = table.property(key).orElse("false");
     if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
-      throw table.invalidPropertyError(SPLIT_COLUMN_IS_FIXED, "must be true or false");
+      throw table.invalidPropertyError(key, "must be true or false");
     }
     return Boolean.parseBoolean(text);
   }

@@ -62,7 +62,10 @@ public final class JdbcTranslator implements PushedQueryTranslator {
     // parse that query. In a joined SELECT, its text could change how the other table is read.
     boolean canJoin =
         read.stream()
-            .allMatch(table -> table.name().isPresent() && table.login().equals(first.login()));
+            .allMatch(table ->
+                table.name().isPresent()
+                    && table.login().equals(first.login())
+                    && table.isReadableAsPartOf(first));
     if (read.size() > 1 && !canJoin) {
       return Optional.empty();
     }

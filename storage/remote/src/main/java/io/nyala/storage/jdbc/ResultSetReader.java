@@ -88,14 +88,22 @@ final class ResultSetReader implements FileReader {
     }
     EvaluationContext evaluation =
         EvaluationContext.of(context.constants(), context.cancellation());
+    JdbcProperties properties = new JdbcProperties(table);
     for (int i = 0; i < columns.size(); i++) {
       ScanColumn column = columns.get(i);
       DatabaseColumn real = session.dialect().describeColumn(result.getMetaData(), i + 1);
       DataType type = ValueReaders.typeToRead(real, column.type());
       typesToRead.add(type);
-      valueReaders.add(
+      ValueReader reader =
           ValueReaders.of(real, type)
-              .orElseThrow(() -> typeMismatchError(table, column.name(), column.type(), real)));
+              .orElseThrow(() -> typeMismatchError(table, column.name(), column.type(), real));
+      if (properties.hasInferredTypes()) {
+        reader = ValueReaders.withoutChanges(reader, real, column.type());
+      }
+      if (ValueReaders.isTime(real.kind()) && !properties.readsZeroDatesAsNull()) {
+        reader = ValueReaders.withoutZeroDates(reader);
+      }
+      valueReaders.add(reader);
       Expression read = new Expression.ColumnReference(i, type);
       castsToDeclaredTypes.add(
           new Interpreter(
@@ -182,7 +190,11 @@ final class ResultSetReader implements FileReader {
             + " has a value that "
             + column.type().hiveName()
             + " cannot hold, such as a larger number, NaN or infinity. Declare the column with a"
-            + " wider type or as string");
+            + " wider type or as string"
+            + (new JdbcProperties(table).hasInferredTypes()
+                ? ". Its inferred type also refuses further digits, longer texts and 0000-00-00."
+                    + " To cast these values, define a table with a list of columns"
+                : ""));
   }
 
   @Override

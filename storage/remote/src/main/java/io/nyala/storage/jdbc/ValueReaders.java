@@ -42,7 +42,99 @@ final class ValueReaders {
         throws SQLException;
   }
 
+  /** PostgreSQL gives a quotient at least this number of significant digits. */
+  private static final int DIGITS_OF_QUOTIENT = 16;
+
+  /** The significant digits that a rounded quotient must keep. */
+  private static final int KEPT_DIGITS_OF_QUOTIENT = 6;
+
   private ValueReaders() {}
+
+  static boolean isTime(Kind kind) {
+    return kind == Kind.DATE || kind == Kind.TIMESTAMP || kind == Kind.INSTANT;
+  }
+
+  /** Returns whether {@link #withoutChanges} finds each value that the type would change. */
+  static boolean noticesChanges(DatabaseColumn real, DataType type) {
+    return type.isCharacter()
+        || type.kind() == real.hiveType().kind()
+        || switch (real.kind()) {
+          case INTEGER, DECIMAL -> type.isInteger() || type instanceof DecimalType;
+          case FLOAT -> type.kind() == TypeKind.DOUBLE;
+          case DATE -> type.kind() == TypeKind.TIMESTAMP;
+          default -> false;
+        };
+  }
+
+  /**
+   * Returns a reader that throws {@link ArithmeticException} for a value that an inferred type
+   * would round or cut.
+   */
+  static ValueReader withoutChanges(ValueReader reader, DatabaseColumn real, DataType type) {
+    if (real.keepsValuesWhenReadAs(type)) {
+      return reader;
+    }
+    return switch (type) {
+      case DecimalType decimal ->
+          (row, column, target, position) -> {
+            boolean isPresent = reader.read(row, column, target, position);
+            if (isPresent && losesDigits(row.getBigDecimal(column), decimal, real.size() == 0)) {
+              throw new ArithmeticException();
+            }
+            return isPresent;
+          };
+      case DataType.VarcharType varchar -> withoutCuts(reader, real, varchar.length(), false);
+      case DataType.CharType padded -> withoutCuts(reader, real, padded.length(), true);
+      default -> reader;
+    };
+  }
+
+  /**
+   * A column without a fixed scale can hold quotients such as 1/3, which the database has rounded
+   * at an arbitrary place. Rounding them again is no loss while their leading digits remain.
+   */
+  private static boolean losesDigits(BigDecimal value, DecimalType type, boolean hasFreeScale) {
+    if (value.scale() <= type.scale() || value.stripTrailingZeros().scale() <= type.scale()) {
+      return false;
+    }
+    long keptDigits = (long) value.precision() - value.scale() + type.scale();
+    return !hasFreeScale
+        || value.precision() < DIGITS_OF_QUOTIENT
+        || keptDigits < KEPT_DIGITS_OF_QUOTIENT;
+  }
+
+  private static ValueReader withoutCuts(
+      ValueReader reader, DatabaseColumn real, int length, boolean isPadded) {
+    // Some drivers read a long text only once.
+    boolean isReadAsText = typeToRead(real, DataType.STRING).equals(DataType.STRING);
+    return (row, column, target, position) -> {
+      String text = row.getString(column);
+      if (text == null) {
+        return false;
+      }
+      int end = text.length();
+      while (isPadded && end > 0 && text.charAt(end - 1) == ' ') {
+        end--;
+      }
+      if (end > length && text.codePointCount(0, end) > length) {
+        throw new ArithmeticException();
+      }
+      return isReadAsText
+          ? setBytes(target, position, text.getBytes(StandardCharsets.UTF_8))
+          : reader.read(row, column, target, position);
+    };
+  }
+
+  /** Returns a reader that fails for MySQL's 0000-00-00, which drivers return as NULL. */
+  static ValueReader withoutZeroDates(ValueReader reader) {
+    return (row, column, target, position) -> {
+      boolean isPresent = reader.read(row, column, target, position);
+      if (!isPresent && row.getString(column) != null) {
+        throw new DateTimeException("a zero date");
+      }
+      return isPresent;
+    };
+  }
 
   /**
    * Returns the Hive type in which a column of the remote database is read. The caller then casts
@@ -72,7 +164,7 @@ final class ValueReaders {
     Kind kind = real.kind();
     boolean isExactNumber = kind == Kind.INTEGER || kind == Kind.DECIMAL;
     boolean isNumber = isExactNumber || kind == Kind.FLOAT || kind == Kind.DOUBLE;
-    boolean isTime = kind == Kind.DATE || kind == Kind.TIMESTAMP || kind == Kind.INSTANT;
+    boolean isTime = isTime(kind);
     ValueReader reader =
         switch (type.kind()) {
           case BOOLEAN -> kind == Kind.BOOLEAN || isExactNumber ? booleanReader(kind) : null;
