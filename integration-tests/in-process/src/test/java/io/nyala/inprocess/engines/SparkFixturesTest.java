@@ -11,6 +11,7 @@ import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tables and views that a real Spark has written give the rows that it has read. */
 final class SparkFixturesTest {
@@ -366,5 +369,42 @@ final class SparkFixturesTest {
         "refresh json_renamed",
         "create table copied stored as orc as select * from json_renamed",
         "create table alike like json_all stored as orc");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"orc", "parquet", "avro"})
+  void aTextThatItsTypeWouldCutFails(String format) {
+    String table = "long_" + format;
+    lab.run(
+        "create table %s (id int, v string, c string, a array<string>) stored as %s"
+            .formatted(table, format));
+    lab.run("insert into " + table + " select 1, 'abc', 'é    ', array('abc')");
+    lab.run(
+        "create external table cut_%s (id int, v varchar(2), c char(2), a array<varchar(2)>) stored as %s location 'file:%s'"
+            .formatted(format, format, lab.server.location(table)));
+    lab.server.alter("cut_" + format, Map.of("spark.sql.sources.provider", format));
+    assertThat(lab.rows("select id, length(c) from cut_" + format + " where c = 'é'"))
+        .isEqualTo("[[1, 1]]");
+    for (String column : List.of("v", "a")) {
+      assertThat(lab.admin.ask("select " + column + " from cut_" + format).error())
+          .contains("longer than varchar(2)");
+    }
+  }
+
+  @Test
+  void aCsvFieldThatItsTypeWouldCutFails() throws IOException {
+    Path file = lab.server.location("csv_chars").resolve("long.csv");
+    for (String line : List.of("ab,long,2", "ab,\"long\",2")) {
+      Files.writeString(file, line + "\n");
+      try {
+        lab.run("refresh csv_chars");
+        assertThat(lab.rows("select length(c) from csv_chars where n = 2")).isEqualTo("[[2]]");
+        assertThat(lab.admin.ask("select v from csv_chars").error())
+            .contains("longer than varchar(3)");
+      } finally {
+        Files.delete(file);
+        lab.run("refresh csv_chars");
+      }
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.nyala.storage.spark;
 
 import io.nyala.semantics.pruning.PartitionPruner;
 import io.nyala.semantics.type.NestedTypes;
+import io.nyala.semantics.value.ByteRange;
 import io.nyala.semantics.value.TimestampHolder;
 import io.nyala.semantics.vector.FlatVectorBuilder;
 import io.nyala.semantics.vector.Literals;
@@ -13,6 +14,7 @@ import io.nyala.spi.source.NestedColumnSelection;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.TypeKind;
 import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.storage.format.FileField;
@@ -26,6 +28,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -36,6 +39,7 @@ import java.util.function.Supplier;
  *   <li>A column that the file lacks gets its default value.
  *   <li>ORC files hold a TIMESTAMP_NTZ as a BIGINT of microseconds.
  *   <li>Parquet and Avro files hold a TIMESTAMP as a point in time, which is shown in a time zone.
+ *   <li>Spark does not cut CHAR and VARCHAR, so they are read as STRING, and a longer text fails.
  * </ul>
  *
  * <p>Conditions on such columns are kept from the file's reader, which sees other values.
@@ -52,7 +56,7 @@ final class ColumnAdaptations implements FileScanChooser {
 
   // The changes, by position among the stored columns of the scan.
   private final Map<Integer, Literal> constants = new HashMap<>();
-  private final Map<Integer, SparkType> conversions = new HashMap<>();
+  private final Map<Integer, SparkColumn> conversions = new HashMap<>();
 
   ColumnAdaptations(ScanSpec scan, boolean isOrc, ZoneId zone) {
     this.scan = scan;
@@ -69,6 +73,18 @@ final class ColumnAdaptations implements FileScanChooser {
         }
       }
     }
+    for (ScanColumn read : scan.outputColumns()) {
+      if (read.isStored() && hasLength(read.type())) {
+        SparkType type = SparkType.withoutConversions(read.type(), isOrc);
+        candidates.putIfAbsent(
+            read.name(),
+            new SparkColumn(read.name(), type, "", Optional.empty(), Optional.empty()));
+      }
+    }
+  }
+
+  private static boolean hasLength(DataType type) {
+    return type.contains(TypeKind.CHAR) || type.contains(TypeKind.VARCHAR);
   }
 
   private static boolean isSame(ScanColumn read, SparkColumn column) {
@@ -105,8 +121,8 @@ final class ColumnAdaptations implements FileScanChooser {
       if (column.existenceDefault().isPresent() && isMissing(read, fields.get())) {
         constants.put(position, new Literal(read.type(), SparkValues.existenceDefault(column)));
         changedOutputs.add(i);
-      } else if (isConverted(column.type())) {
-        conversions.put(position, column.type());
+      } else if (isConverted(column.type()) || hasLength(read.type())) {
+        conversions.put(position, column);
         changedOutputs.add(i);
         DataType stored = storedType(column.type());
         fileColumns.set(read.ordinal(), new Column(read.name(), stored, ""));
@@ -137,6 +153,7 @@ final class ColumnAdaptations implements FileScanChooser {
     List<DataType> children = type.children().stream().map(this::storedType).toList();
     return switch (type.type().kind()) {
       case ARRAY, MAP, STRUCT -> NestedTypes.withChildren(type.type(), children);
+      case CHAR, VARCHAR -> DataType.STRING;
       default -> isOrc && type.isLocalTimestamp() ? DataType.BIGINT : type.type();
     };
   }
@@ -147,23 +164,28 @@ final class ColumnAdaptations implements FileScanChooser {
     if (constant != null) {
       return Literals.toVector(constant, size);
     }
-    SparkType type = conversions.get(position);
-    if (type == null) {
+    SparkColumn column = conversions.get(position);
+    if (column == null) {
       return read;
     }
+    SparkType type = column.type();
     return new LazyVector(
         size,
         type.type().physical(),
         () -> {
           FlatVectorBuilder converted = new FlatVectorBuilder(type.type(), size);
           VectorView source = VectorView.of(read);
-          TimestampHolder time = new TimestampHolder();
+          Conversion conversion =
+              new Conversion(column.name(), new TimestampHolder(), new ByteRange());
           for (int row = 0; row < size; row++) {
-            convert(type, source, row, converted, row, time);
+            convert(type, source, row, converted, row, conversion);
           }
           return converted.build();
         });
   }
+
+  /** The name of the column that is converted, and reusable holders of its values. */
+  private record Conversion(String column, TimestampHolder time, ByteRange text) {}
 
   private void convert(
       SparkType type,
@@ -171,13 +193,15 @@ final class ColumnAdaptations implements FileScanChooser {
       int from,
       FlatVectorBuilder target,
       int to,
-      TimestampHolder time) {
+      Conversion conversion) {
+    TimestampHolder time = conversion.time();
     List<SparkType> children = type.children();
     if (source.isNull(from)) {
       target.setNull(to);
     } else if (type.type() instanceof DataType.StructType) {
       for (int i = 0; i < children.size(); i++) {
-        convert(children.get(i), source.child(i), source.index(from), target.child(i), to, time);
+        convert(
+            children.get(i), source.child(i), source.index(from), target.child(i), to, conversion);
       }
     } else if (!children.isEmpty()) {
       target.begin(to);
@@ -185,7 +209,12 @@ final class ColumnAdaptations implements FileScanChooser {
         FlatVectorBuilder child = target.child(i);
         for (int k = 0; k < source.length(from); k++) {
           convert(
-              children.get(i), source.child(i), source.start(from) + k, child, child.add(), time);
+              children.get(i),
+              source.child(i),
+              source.start(from) + k,
+              child,
+              child.add(),
+              conversion);
         }
       }
       target.end(to);
@@ -200,6 +229,13 @@ final class ColumnAdaptations implements FileScanChooser {
       ZoneOffset offset = zone.getRules().getOffset(Instant.ofEpochSecond(time.seconds));
       time.set(time.seconds + offset.getTotalSeconds(), time.nanos);
       target.set(to, time);
+    } else if (hasLength(type.type())) {
+      ByteRange text = conversion.text();
+      source.read(from, text);
+      int length =
+          SparkValues.uncutLength(
+              conversion.column(), type.type(), text.data, text.start, text.length);
+      target.setBytes(to, text.data, text.start, length);
     } else {
       target.copy(to, source, from);
     }

@@ -188,7 +188,8 @@ final class SparkCsvRecords implements SparkTextReader.Records {
             row,
             rows.fields.get(field).type().type(),
             exists
-                ? valueOf(field, new String(data, start, end - start, UTF_8))
+                ? rows.requireUncut(
+                    field, valueOf(field, new String(data, start, end - start, UTF_8)))
                 : rows.defaults[field]);
       }
       start = end + 1;

@@ -99,9 +99,17 @@ final class SparkTextRows {
     }
     int row = addRow();
     for (int field = 0; field < outputs.length; field++) {
-      set(outputs[field], row, values[field]);
+      if (outputs[field] >= 0) {
+        set(outputs[field], row, requireUncut(field, values[field]));
+      }
     }
     set(corruptRecordOutput, row, malformedText);
+  }
+
+  /** Checks the length of a value that the scan reads, and returns the value. */
+  @Nullable Object requireUncut(int field, @Nullable Object value) {
+    SparkColumn column = fields.get(field);
+    return SparkValues.requireUncut(column.name(), column.type().type(), value);
   }
 
   private void set(int output, int row, @Nullable Object value) {

@@ -14,6 +14,14 @@ public record SparkType(DataType type, boolean isInstant, List<SparkType> childr
     children = List.copyOf(children);
   }
 
+  /** Returns a type whose timestamps, if it has any, need no conversion. */
+  static SparkType withoutConversions(DataType type, boolean isOrc) {
+    return new SparkType(
+        type,
+        isOrc && type.kind() == TypeKind.TIMESTAMP,
+        type.children().stream().map(child -> withoutConversions(child, isOrc)).toList());
+  }
+
   /** Returns whether this type is or contains Spark's TIMESTAMP. */
   boolean hasInstant() {
     return isInstant || children.stream().anyMatch(SparkType::hasInstant);

@@ -6,11 +6,13 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.ByteString;
 import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.format.TextTruncation;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.DateTimeException;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,17 +49,55 @@ final class SparkValues {
       case FLOAT -> (double) Float.parseFloat(text);
       case DOUBLE -> Double.parseDouble(text);
       case DECIMAL -> decimal(text, (DataType.DecimalType) type.type());
-      case STRING -> text;
-      case CHAR, VARCHAR -> {
-        byte[] bytes = text.getBytes(UTF_8);
-        int length = TextTruncation.truncatedLength(type.type(), bytes, 0, bytes.length);
-        yield new String(bytes, 0, length, UTF_8);
-      }
+      case STRING, VARCHAR -> text;
+      case CHAR -> withoutPadding(text);
       case BINARY -> new ByteString(text.getBytes(UTF_8));
       case DATE -> times.date(text);
       case TIMESTAMP -> times.timestamp(text, type.isInstant());
       default -> throw new IllegalArgumentException("not a primitive type");
     };
+  }
+
+  private static String withoutPadding(String text) {
+    int end = text.length();
+    while (end > 0 && text.charAt(end - 1) == ' ') {
+      end--;
+    }
+    return text.substring(0, end);
+  }
+
+  /** Checks the lengths of all texts in the value of a literal, and returns the value. */
+  static @Nullable Object requireUncut(String column, DataType type, @Nullable Object value) {
+    if (value instanceof String text && type.kind() != TypeKind.STRING) {
+      byte[] bytes = text.getBytes(UTF_8);
+      var _ = uncutLength(column, type, bytes, 0, bytes.length);
+    } else if (value instanceof List<?> parts) {
+      for (int i = 0; i < parts.size(); i++) {
+        int child = type.kind() == TypeKind.STRUCT ? i : 0;
+        requireUncut(column, type.children().get(child), parts.get(i));
+      }
+    } else if (value instanceof Map<?, ?> entries) {
+      entries.values().forEach(entry -> requireUncut(column, type.children().get(1), entry));
+    }
+    return value;
+  }
+
+  /**
+   * Returns the bytes of a text without the padding of a CHAR.
+   *
+   * @throws NyalaException if the text is longer than its type. Spark shows such a text in full
+   */
+  static int uncutLength(String column, DataType type, byte[] data, int start, int length) {
+    int kept = TextTruncation.truncatedLength(type, data, start, length);
+    for (int i = kept; i < length; i++) {
+      if (data[start + i] != ' ' || type.kind() != TypeKind.CHAR) {
+        throw new NyalaException(
+            ErrorCode.NOT_SUPPORTED,
+            "Column %s of a table of Spark has a text that is longer than %s. Declare the column as STRING in Spark"
+                .formatted(column, type.hiveName()));
+      }
+    }
+    return kept;
   }
 
   private static BigDecimal decimal(String text, DataType.DecimalType type) {
