@@ -54,6 +54,9 @@ final class RowDecoder implements DatumReader<Object> {
   /** A batch is full once its values exceed this number of bytes. */
   private static final int MAX_BATCH_BYTES = 4 << 20;
 
+  /** As microseconds, 38 months from 1970; as milliseconds, the year 5138. */
+  private static final long MAX_DOUBTFUL_MICROS = 100_000_000_000_000L;
+
   private final List<ScanColumn> columns;
   private final StructType rowType;
   private final AvroSchemaDefaults defaults;
@@ -398,12 +401,30 @@ final class RowDecoder implements DatumReader<Object> {
       }
       case TIMESTAMP -> {
         long perSecond = AvroTypes.unitsPerSecond(avroSchema);
+        if (perSecond == 1_000_000L
+            && value != 0
+            && value > -MAX_DOUBTFUL_MICROS
+            && value < MAX_DOUBTFUL_MICROS) {
+          requireNotOfFlink();
+        }
         long whole = Math.floorDiv(value, perSecond);
         reusedTimestamp.nanos = (int) ((value - whole * perSecond) * (1_000_000_000L / perSecond));
         reusedTimestamp.seconds = toLocalSeconds(avroSchema, whole);
         target.set(position, reusedTimestamp);
       }
       default -> target.setLong(position, value);
+    }
+  }
+
+  /** Flink 1.20 stores milliseconds as {@code timestamp-micros}, and no file names its version. */
+  private void requireNotOfFlink() {
+    if (writerSchema.getFullName().startsWith("org.apache.flink.avro.generated.")) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "Column "
+              + columns.get(currentColumnIndex).name()
+              + " has a time near 1970 in Avro data of Flink, which may have labelled milliseconds"
+              + " as microseconds. Declare the column as BIGINT, and convert it");
     }
   }
 

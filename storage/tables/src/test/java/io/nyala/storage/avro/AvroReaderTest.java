@@ -452,4 +452,34 @@ class AvroReaderTest {
       }
     }
   }
+
+  @Test
+  void microsecondsOfFlinkThatMayBeMillisecondsAreRefused() throws IOException {
+    String flink = "org.apache.flink.avro.generated.record";
+    long millis = 1_767_603_600_000L;
+    List<Column> times = columns("t", DataType.TIMESTAMP);
+    assertThatThrownBy(() -> readAll(writeMicros(flink, millis), times))
+        .hasMessageContaining("Declare the column as BIGINT");
+    assertThat(readAll(writeMicros(flink, millis), columns("t", DataType.BIGINT)))
+        .containsExactly(List.of(millis));
+    assertThat(readAll(writeMicros(flink, millis * 1_000), times))
+        .containsExactly(List.of(new TimestampValue(millis / 1_000, 0)));
+    assertThat(readAll(writeMicros("other", millis), times))
+        .containsExactly(List.of(new TimestampValue(1_767_603, 600_000_000)));
+  }
+
+  private Path writeMicros(String recordName, long value) throws IOException {
+    Schema time = LogicalTypes.timestampMicros().addToSchema(Schema.create(Schema.Type.LONG));
+    Schema schema =
+        Schema.createRecord(recordName, null, null, false, List.of(new Schema.Field("t", time)));
+    Path file = directory.resolve(recordName + value + ".avro");
+    try (DataFileWriter<GenericRecord> writer =
+        new DataFileWriter<>(new GenericDatumWriter<>(schema))) {
+      writer.create(schema, file.toFile());
+      GenericRecord row = new GenericData.Record(schema);
+      row.put("t", value);
+      writer.append(row);
+    }
+    return file;
+  }
 }
