@@ -143,17 +143,6 @@ public final class ParquetTableWriter implements FileWriter {
   }
 
   /**
-   * Creates a file outside of any table. Its INT96 timestamps before 1582 are Gregorian, as DuckDB,
-   * Impala and Spark read them.
-   */
-  public static ParquetTableWriter createWithGregorianInt96(
-      FileSystem fileSystem, StorageConfig config, WriteSpec write, Path path) throws IOException {
-    ParquetTableWriter writer = create(fileSystem, config, write, path);
-    writer.useGregorianInt96();
-    return writer;
-  }
-
-  /**
    * Creates a file of an Iceberg table.
    *
    * @param schema the file's schema; must have a field for each column of {@code write}, in the

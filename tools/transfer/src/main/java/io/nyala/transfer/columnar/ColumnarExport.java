@@ -38,8 +38,7 @@ public final class ColumnarExport implements RowWriter {
     MILLIS,
     MICROS,
     NANOS,
-    INT96,
-    GREGORIAN_INT96
+    INT96
   }
 
   /** Arrow reads INT96 as 64-bit nanoseconds, which overflow beyond this distance from 1970. */
@@ -92,13 +91,9 @@ public final class ColumnarExport implements RowWriter {
     if (format == TransferFormat.PARQUET) {
       FileSystem files = storage.fileSystem();
       ParquetTableWriter parquet =
-          switch (timeType) {
-            case MICROS ->
-                ParquetTableWriter.createWithMicroseconds(files, storage.config(), write, path);
-            case GREGORIAN_INT96 ->
-                ParquetTableWriter.createWithGregorianInt96(files, storage.config(), write, path);
-            default -> ParquetTableWriter.create(files, storage.config(), write, path);
-          };
+          timeType == TimeType.MICROS
+              ? ParquetTableWriter.createWithMicroseconds(files, storage.config(), write, path)
+              : ParquetTableWriter.create(files, storage.config(), write, path);
       return parquet.addMetadata(metadata);
     }
     Schema schema =
@@ -128,10 +123,6 @@ public final class ColumnarExport implements RowWriter {
             "The file gets the type timestamp-"
                 + unitName()
                 + " to keep all digits of its times. Hive reads that type as BIGINT");
-      } else if (timeType == TimeType.GREGORIAN_INT96) {
-        console.note(
-            "The file has nanoseconds, and times outside the years 1678 to 2261. Only INT96 holds both."
-                + " Arrow misreads such times in that type, and Hive those before 1582");
       }
     }
     writer.write(row);
@@ -157,7 +148,13 @@ public final class ColumnarExport implements RowWriter {
     if (!hasDistantTime) {
       return TimeType.INT96;
     }
-    return hasNanos ? TimeType.GREGORIAN_INT96 : TimeType.MICROS;
+    if (hasNanos) {
+      throw new CommandException(
+          "The rows cannot be exported as parquet. They have nanoseconds, and times outside the"
+              + " years 1678 to 2261, and other programs misread the only type that holds both."
+              + " Export to another format, or change the column with --query");
+    }
+    return TimeType.MICROS;
   }
 
   private void rewrite() throws IOException {
@@ -165,14 +162,13 @@ public final class ColumnarExport implements RowWriter {
     Path coarse = Files.move(file, file.resolveSibling(file.getFileName() + "-coarse"));
     writer = new ColumnarWriter(file, format, storedColumns, this::createFile);
     new ColumnarFile(coarse, format, console)
-        .read(
-            row -> {
-              try {
-                writer.write(row);
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            });
+        .read(row -> {
+          try {
+            writer.write(row);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
     Files.delete(coarse);
   }
 

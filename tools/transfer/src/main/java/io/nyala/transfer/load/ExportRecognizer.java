@@ -111,6 +111,7 @@ final class ExportRecognizer {
         && !(given.guessesNothing && (isForExcel || csv.isDistinctive()))) {
       return options;
     }
+    options.isExport = true;
     boolean mayAsk = !given.guessesNothing && !hasTableColumns;
     if (mayAsk && csv.mayHaveThousands() && !given.values.givesDecimalMark()) {
       return options;
@@ -129,13 +130,11 @@ final class ExportRecognizer {
 
   private boolean hasTableColumns(ExportedCsv csv) {
     return IntStream.range(0, csv.headings().size())
-        .allMatch(
-            i ->
-                table.stream()
-                    .anyMatch(
-                        column ->
-                            column.name().equalsIgnoreCase(csv.headings().get(i))
-                                && csv.columns().get(i).fits(column.type())));
+        .allMatch(i ->
+            table.stream()
+                .anyMatch(column ->
+                    column.name().equalsIgnoreCase(csv.headings().get(i))
+                        && csv.columns().get(i).fits(column.type())));
   }
 
   /** Returns whether text goes into a column of numbers or dates, for which it needs a notation. */

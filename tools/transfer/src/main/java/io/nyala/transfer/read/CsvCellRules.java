@@ -58,7 +58,10 @@ final class CsvCellRules {
     if (constant != null) {
       return constant;
     }
-    String text = options.keepsApostrophes ? field : FormulaGuard.removeApostrophe(field);
+    String text =
+        options.keepsApostrophes || !(options.isExport || options.guessesNothing)
+            ? field
+            : FormulaGuard.removeApostrophe(field);
     if (text.length() < field.length()) {
       console.note(
           "The leading apostrophe in text such as '=1+2 is removed; it only keeps"

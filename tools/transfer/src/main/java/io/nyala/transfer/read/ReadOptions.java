@@ -96,6 +96,9 @@ public final class ReadOptions implements Cloneable {
           "Keep the apostrophe in CSV fields such as \"'=1+2\", and the formula in =\"007\".")
   public boolean keepsApostrophes;
 
+  /** Whether the file has the form of an export. In other files, an apostrophe is data. */
+  public boolean isExport;
+
   @Option(
       names = "--ragged-rows",
       description = "Accept CSV rows that omit their last fields or end with extra empty fields.")

@@ -47,10 +47,9 @@ class DateFormsTest {
 
   private static List<LocalDateTime> randomTimes(long seed) {
     Random random = new Random(seed);
-    return Stream.generate(
-            () ->
-                LocalDateTime.ofEpochSecond(
-                    random.nextLong(-2_000_000_000L, 4_000_000_000L), 0, ZoneOffset.UTC))
+    return Stream.generate(() ->
+            LocalDateTime.ofEpochSecond(
+                random.nextLong(-2_000_000_000L, 4_000_000_000L), 0, ZoneOffset.UTC))
         .limit(100)
         .toList();
   }
@@ -273,13 +272,12 @@ class DateFormsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "2024-01-31T01:02:03.123456789, int96 t, false",
-    "1500-03-01T01:02:03.123456, 'int64 t (TIMESTAMP(MICROS,false))', false",
-    "9999-12-31T01:02:03, 'int64 t (TIMESTAMP(MICROS,false))', false",
-    "1500-03-01T01:02:03.123456789, int96 t, true"
+    "2024-01-31T01:02:03.123456789, int96 t",
+    "1500-03-01T01:02:03.123456, 'int64 t (TIMESTAMP(MICROS,false))'",
+    "9999-12-31T01:02:03, 'int64 t (TIMESTAMP(MICROS,false))'"
   })
-  void exportedParquetHasAStandardTypeIfOneHoldsItsTimes(
-      LocalDateTime time, String type, boolean hasOwnKey) throws IOException {
+  void exportedParquetHasAStandardTypeIfOneHoldsItsTimes(LocalDateTime time, String type)
+      throws IOException {
     Path file =
         parquet(
             ImportResult.table("t timestamp"),
@@ -289,10 +287,19 @@ class DateFormsTest {
       assertThat(reader.getFileMetaData().getSchema().toString()).contains(type);
       assertThat(
               reader.getFileMetaData().getKeyValueMetaData().containsKey("nyala.int96.proleptic"))
-          .isEqualTo(hasOwnKey);
+          .isFalse();
     }
     assertThat(ImportResult.of(file).rows())
         .containsExactly("1970-01-01 00:00:00", ValueText.of(time));
+  }
+
+  @Test
+  void parquetExportRefusesDistantTimesBesideNanoseconds() {
+    Object[] row = {
+      CellConverter.toTimestamp(LocalDateTime.parse("1500-03-01T01:02:03.123456789"))
+    };
+    assertThatThrownBy(() -> parquet(ImportResult.table("t timestamp"), row))
+        .hasMessageContaining("Export to another format");
   }
 
   @ParameterizedTest
@@ -324,13 +331,12 @@ class DateFormsTest {
         ImportResult.table("t timestamp", "z array<timestamp with local time zone>");
     Random random = new Random(1969);
     List<Object[]> rows =
-        Stream.generate(
-                () ->
-                    LocalDateTime.ofEpochSecond(
-                        random.nextInt(-2, 2),
-                        random.nextInt(1_000)
-                            * List.of(1, 1_001, 1_000_000, 1_000_001).get(random.nextInt(4)),
-                        ZoneOffset.UTC))
+        Stream.generate(() ->
+                LocalDateTime.ofEpochSecond(
+                    random.nextInt(-2, 2),
+                    random.nextInt(1_000)
+                        * List.of(1, 1_001, 1_000_000, 1_000_001).get(random.nextInt(4)),
+                    ZoneOffset.UTC))
             .limit(2_000)
             .map(CellConverter::toTimestamp)
             .map(time -> new Object[] {time, List.of(time)})

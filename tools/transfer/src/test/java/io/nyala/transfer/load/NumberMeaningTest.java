@@ -61,7 +61,9 @@ class NumberMeaningTest {
           k,v~a,1.1~b,1.10~c,1.05            ! a|1.10~b|1.10~c|1.05
           k,dial_code~a,+1~b,+49             ! a|+1~b|+49
           k,n~="00123",4~"=""456""\",5       ! 00123|4~456|5
-          k,n~"'=""1""\",4~="a"&"b",5        ! ="1"|4~="a"&"b"|5
+          k,n~"'=""1""\",4~="a"&"b",5        ! '="1"|4~="a"&"b"|5
+          k,n~"'+49",4~a,5                   ! '+49|4~a|5
+          k,n~"'+49",4~"a",5                 ! +49|4~a|5
           """)
   void readsWithoutAQuestion(String lines, String expected) throws IOException {
     assertThat(rows(lines)).isEqualTo(expected);
@@ -119,10 +121,9 @@ class NumberMeaningTest {
         .startsWith("$3.00|1.250|31.01.2024|2024-01-31|NULL|=\"1\"|(4.5)|1234567890123456");
     assertThat(result.columns()).contains("b decimal(18,3)", "d date", "h bigint");
     assertThat(rows(lines, "--no-guess", "--date-order", "dmy")).contains("2024-01-31|2024-01-31");
-    assertThatThrownBy(
-            () ->
-                ImportResult.of(
-                    List.of(file("v~\"1,234\"")), ImportResult.table("v int"), null, "--no-guess"))
+    assertThatThrownBy(() ->
+            ImportResult.of(
+                List.of(file("v~\"1,234\"")), ImportResult.table("v int"), null, "--no-guess"))
         .hasMessageContaining("'1,234' in line 2 is not in the plain notation");
     assertThatThrownBy(() -> rows("k,v~a,\"1,234\"", "--no-guess", "--type", "v=double"))
         .hasMessageContaining("is ambiguous");
