@@ -686,4 +686,18 @@ final class ScheduledQueriesTest {
     }
     assertThat(definition(bob, "*", "old")).isEqualTo("[]");
   }
+
+  @Test
+  void aChangeKeepsADueRun() {
+    runners.forEach(ScheduleRunner::close);
+    try {
+      run(admin, "create scheduled query kept every 1 hours as select 1");
+      run(admin, "alter scheduled query kept execute");
+      run(admin, "alter scheduled query kept defined as select 2");
+    } finally {
+      startRunners();
+    }
+    await(() -> lastEndedRun("kept") > 0);
+    run(admin, "drop scheduled query kept");
+  }
 }

@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
  *
  * <p>A query is overdue if its next run time has passed, it has no active run, and a poll has just
  * returned no run. The query counts as blocked if two checks, one heartbeat timeout apart, find it
- * overdue with an unchanged next run time. Used by one thread.
+ * overdue with an unchanged next run time. The same check moves a run that summer time would skip.
+ * Used by one thread.
  */
 final class BlockedScheduleRepair {
   /** The maximum interval between two reads of a query's next run time from the metastore. */
@@ -76,6 +77,7 @@ final class BlockedScheduleRepair {
             .find(name)
             .filter(StoredSchedule::enabled)
             .flatMap(StoredSchedule::nextRun);
+    next.filter(now::isBefore).ifPresent(time -> schedules.makeUpSkippedRun(name, now, time));
     Instant latestCheck = now.plus(MAX_CHECK_DELAY);
     nextCheckTimes.put(name, next.filter(latestCheck::isAfter).orElse(latestCheck));
     return next.filter(now::isAfter);

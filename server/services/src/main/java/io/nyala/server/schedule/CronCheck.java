@@ -9,7 +9,14 @@ import io.nyala.spi.error.HiveErrors;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Checks a cron expression with the library that the metastore uses to evaluate it. */
@@ -32,11 +39,7 @@ final class CronCheck {
     }
     Optional<ZonedDateTime> next;
     try {
-      CronParser parser =
-          new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.QUARTZ));
-      next =
-          ExecutionTime.forCron(parser.parse(cron))
-              .nextExecution(now.atZone(ZoneId.systemDefault()));
+      next = parse(cron).nextExecution(now.atZone(ZoneId.systemDefault()));
     } catch (IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
       throw HiveErrors.semanticError(
           ErrorCode.SEMANTIC_ERROR,
@@ -55,5 +58,57 @@ final class CronCheck {
               + " can store."
               + " Correct the expression, or use DISABLED for a query that must not run");
     }
+  }
+
+  /**
+   * Returns the start of summer time if the metastore has omitted a run in the skipped hour. The
+   * metastore does not tell its time zone. A run counts as omitted if its next time fits a zone
+   * that skips a run, and fits no other zone.
+   */
+  static Optional<Instant> findSkippedRun(String cron, Instant now, Instant next) {
+    ExecutionTime times = parse(cron);
+    Map<ZoneOffsetTransition, Boolean> skipsRun = new HashMap<>();
+    Map<ZoneId, Optional<Instant>> skippedByZone = new HashMap<>();
+    for (String name : ZoneId.getAvailableZoneIds()) {
+      ZoneId zone = ZoneId.of(name);
+      ZoneOffsetTransition gap = zone.getRules().nextTransition(now);
+      while (gap != null && !gap.isGap() && gap.getInstant().isBefore(next)) {
+        gap = zone.getRules().nextTransition(gap.getInstant());
+      }
+      boolean skips =
+          gap != null
+              && gap.getInstant().isBefore(next)
+              && skipsRun.computeIfAbsent(gap, found -> hasRunIn(times, found));
+      skippedByZone.put(
+          zone, Optional.ofNullable(skips ? gap : null).map(ZoneOffsetTransition::getInstant));
+    }
+    if (!skipsRun.containsValue(true)) {
+      return Optional.empty();
+    }
+    List<Instant> skipped = new ArrayList<>();
+    for (var zone : skippedByZone.entrySet()) {
+      if (times
+          .nextExecution(now.atZone(zone.getKey()))
+          .map(ZonedDateTime::toInstant)
+          .equals(Optional.of(next))) {
+        if (zone.getValue().isEmpty()) {
+          return Optional.empty();
+        }
+        skipped.add(zone.getValue().get());
+      }
+    }
+    return skipped.stream().max(Comparator.naturalOrder());
+  }
+
+  private static boolean hasRunIn(ExecutionTime times, ZoneOffsetTransition gap) {
+    return times
+        .nextExecution(gap.getDateTimeBefore().minusSeconds(1).atZone(ZoneOffset.UTC))
+        .filter(run -> run.toLocalDateTime().isBefore(gap.getDateTimeAfter()))
+        .isPresent();
+  }
+
+  private static ExecutionTime parse(String cron) {
+    return ExecutionTime.forCron(
+        new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.QUARTZ)).parse(cron));
   }
 }

@@ -161,7 +161,11 @@ public final class ScheduleStatements {
       if (change.equals(new SetEnabled(true))) {
         schedules.history().forgetCommitsOfEndedRuns(current.name());
       }
-      schedules.replace(changed, nextRun);
+      if (nextRun.isPresent()) {
+        schedules.replace(changed, nextRun);
+      } else {
+        schedules.replaceKeepingDueRun(changed);
+      }
     });
   }
 
@@ -191,8 +195,6 @@ public final class ScheduleStatements {
   /** Returns the time of the next run; empty if the metastore is to compute it. */
   private Optional<Instant> nextRun(ScheduleDefinition current, ScheduleChange change) {
     if (!(change instanceof ExecuteNow)) {
-      // Let the metastore compute the time. Reusing the old time could repeat a run that has just
-      // started.
       return Optional.empty();
     }
     if (!current.enabled()) {

@@ -2,6 +2,7 @@ package io.nyala.server.schedule;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.nyala.server.schedule.ScheduleStatus.LatestRun;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
@@ -12,8 +13,10 @@ import io.nyala.spi.tenant.Tenants;
 import io.nyala.storage.metastore.store.ScheduledQueryStore;
 import io.nyala.storage.metastore.store.ScheduledQueryStore.StoredSchedule;
 import java.time.Clock;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -32,6 +35,10 @@ import org.slf4j.LoggerFactory;
 public final class Schedules {
   private static final String DEFINITIONS_DIRECTORY = "definitions";
   private static final String REPAIR_CLAIMS_DIRECTORY = "repairs";
+
+  /** The time within which a coordinator lists a run that it has taken from the metastore. */
+  private static final Duration RUN_START_WAIT = Duration.ofSeconds(2);
+
   private static final Logger LOG = LoggerFactory.getLogger(Schedules.class);
 
   private final ScheduledQueryStore metastore;
@@ -224,6 +231,55 @@ public final class Schedules {
               + " is missing from the metastore. Drop it and create it again");
     }
     writeToZooKeeper(definition);
+  }
+
+  /**
+   * Replaces a query, and keeps a run that is due. Any change overwrites the metastore's next time.
+   * Sending the old time along would repeat a run that starts during the change, so that time is
+   * restored only after no run has appeared.
+   */
+  void replaceKeepingDueRun(ScheduleDefinition definition) {
+    String name = definition.name();
+    long latestRun = latestRunId(name);
+    Optional<Instant> next =
+        metastore.find(name).filter(StoredSchedule::enabled).flatMap(StoredSchedule::nextRun);
+    replace(definition, Optional.empty());
+    if (definition.enabled() && next.filter(clock.instant()::isAfter).isPresent()) {
+      Uninterruptibles.sleepUninterruptibly(RUN_START_WAIT);
+      if (latestRunId(name) == latestRun) {
+        findInZooKeeper(name).ifPresent(current -> setNextRun(current, next.get()));
+      }
+    }
+  }
+
+  private long latestRunId(String name) {
+    // The active runs are read first, so that a run that ends meanwhile is found.
+    List<RunRecord> runs = new ArrayList<>(history.activeRuns());
+    runs.addAll(history.latestEndedRuns(name));
+    return runs.stream()
+        .filter(run -> run.name().equals(name))
+        .mapToLong(RunRecord::executionId)
+        .max()
+        .orElse(0);
+  }
+
+  /** Sets the next run to the start of summer time, if the metastore has skipped a run there. */
+  void makeUpSkippedRun(String name, Instant now, Instant next) {
+    Optional<ScheduleDefinition> definition = findInZooKeeper(name);
+    Optional<Instant> skipped;
+    try {
+      skipped = definition.flatMap(query -> CronCheck.findSkippedRun(query.cron(), now, next));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
+      return; // Another client of the metastore has stored an invalid expression.
+    }
+    // The search takes a moment, in which the query may have been changed.
+    if (skipped.isPresent() && findInZooKeeper(name).equals(definition)) {
+      setNextRun(definition.get(), skipped.get());
+    }
+  }
+
+  private void setNextRun(ScheduleDefinition definition, Instant nextRun) {
+    var _ = metastore.replace(definition.toMetastoreCopy(Optional.of(nextRun)));
   }
 
   /** Drops a query and its history. Returns false if there was no such query. */
