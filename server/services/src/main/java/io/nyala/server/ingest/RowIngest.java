@@ -224,7 +224,8 @@ public final class RowIngest {
         runInsert(
             checked.insert(),
             session,
-            keys.changesToAddKey(key, checked.digest(), checked.rows(), config.keysPerUser()));
+            keys.changesToAddKey(
+                key, checked.digest(), checked.rows(), config.keysPerUser(), clock.instant()));
         return new Receipt(checked.rows(), false);
       } catch (NyalaException e) {
         if (e.code() != ErrorCode.MARK_CONFLICT || attempt == MAX_ATTEMPTS) {
