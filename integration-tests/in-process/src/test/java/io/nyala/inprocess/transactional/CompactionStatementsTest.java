@@ -111,6 +111,7 @@ final class CompactionStatementsTest {
       textBlock =
           """
           alter table whole compact 'major' | Compaction is already scheduled
+          alter table parts compact 'major' and wait | Not all partitions
           alter table whole compact 'huge' | Invalid compaction type
           alter table whole compact 'rebalance' | 'rebalance' is not supported
           alter table whole compact 'major' clustered into 2 buckets | CLUSTERED INTO

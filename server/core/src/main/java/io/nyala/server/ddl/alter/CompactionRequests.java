@@ -13,6 +13,7 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
@@ -26,11 +27,17 @@ import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.HdfsPermissionCheck;
 import io.nyala.storage.metastore.model.SharingMark;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hive.metastore.api.CompactionResponse;
+import org.apache.hadoop.hive.metastore.api.CompactionType;
 import org.apache.hadoop.hive.metastore.api.ShowCompactResponseElement;
 
 /**
@@ -81,14 +88,44 @@ public final class CompactionRequests {
     boolean showsErrorMessages = context.mayReadAllData(table);
     return CatalogStatementFactory.cancellableAction(cancellation -> {
       cancellation.runInterruptibly(() -> requireWritable(context, table, partitions));
-      List<Long> requests = submit(table, partitions, isMajor, pool, cancellation);
+      Set<String> refused = new HashSet<>();
+      List<Long> requests = submit(table, partitions, isMajor, pool, cancellation, refused);
       if (change.waitsForCompletion()) {
         for (long id : requests) {
           requireSuccess(
               table, cancellation.runInterruptibly(() -> awaitCompaction(id)), showsErrorMessages);
         }
+        requireCompacted(table, refused, isMajor);
       }
     });
+  }
+
+  /**
+   * Checks that the latest compaction of each refused partition has done the requested work. The
+   * metastore also refuses a partition without writes since a compaction that awaits cleaning.
+   */
+  private void requireCompacted(TableSnapshot table, Set<String> refused, boolean isMajor) {
+    if (refused.isEmpty()) {
+      return;
+    }
+    Map<String, ShowCompactResponseElement> latest = new HashMap<>();
+    compactionWorkers.queue().list().stream()
+        .filter(one -> table.name().equals(new TableName(one.getDbname(), one.getTablename())))
+        .sorted(Comparator.comparingLong(ShowCompactResponseElement::getId))
+        .forEach(one -> latest.put(one.getPartitionname(), one));
+    for (String partition : refused) {
+      ShowCompactResponseElement request = latest.get(partition);
+      if (request == null
+          || !Set.of("ready for cleaning", "succeeded").contains(request.getState())
+          || (isMajor && request.getType() != CompactionType.MAJOR)) {
+        throw new NyalaException(
+            ErrorCode.DDL_FAILED,
+            "Not all partitions of "
+                + table.name()
+                + " are compacted: the metastore has refused those with an earlier compaction. Run"
+                + " the statement again when SHOW COMPACTIONS shows that it has ended");
+      }
+    }
   }
 
   /**
@@ -191,15 +228,16 @@ public final class CompactionRequests {
   /**
    * Queues one compaction request for each partition and returns the request ids. The metastore may
    * refuse a request because the partition already has a pending compaction. Such a partition is
-   * skipped if the statement selects several partitions. If the statement selects just one
-   * partition, the refusal is an error.
+   * added to {@code refused} if the statement selects several partitions. If the statement selects
+   * just one partition, the refusal is an error.
    */
   private List<Long> submit(
       TableSnapshot table,
       List<PartitionSnapshot> partitions,
       boolean isMajor,
       String pool,
-      CancellationToken cancellation) {
+      CancellationToken cancellation,
+      Set<String> refused) {
     List<Long> requests = new ArrayList<>();
     for (PartitionSnapshot partition : partitions) {
       cancellation.check();
@@ -210,7 +248,9 @@ public final class CompactionRequests {
       if (response.getId() > 0) {
         requests.add(response.getId());
         compactionWorkers.wakeUp();
-      } else if (partitions.size() == 1) {
+      } else if (partitions.size() > 1) {
+        refused.add(partition.name());
+      } else {
         throw new NyalaException(
             ErrorCode.DDL_FAILED,
             "Compaction request for "
