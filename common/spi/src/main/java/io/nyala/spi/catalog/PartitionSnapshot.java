@@ -19,6 +19,9 @@ public record PartitionSnapshot(
     StorageFormat storage,
     Map<String, String> parameters)
     implements PartitionId {
+  /** Marks a snapshot whose partition lists directories for its skewed values. Never stored. */
+  public static final String SKEWED_PARAMETER = "nyala.skewed.locations";
+
   public PartitionSnapshot {
     values = List.copyOf(values);
     parameters = Map.copyOf(parameters);

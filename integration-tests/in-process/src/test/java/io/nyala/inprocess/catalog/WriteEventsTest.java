@@ -141,7 +141,7 @@ final class WriteEventsTest {
   }
 
   @Test
-  void aLostEventLeavesNothingForRecoveryToDelete() throws Exception {
+  void aLostEventIsSentAgainAndSparesNewFiles() throws Exception {
     assumeFalse(CatalogServer.IS_REAL);
     catalog.run("create table late (id int) stored as textfile");
     Path source = directory.resolve("daily.txt");
@@ -149,21 +149,29 @@ final class WriteEventsTest {
     Files.writeString(source, "1\n");
     Path loaded = eventsOf(load).get(0).files().get(0);
     long before = position();
-    catalog
-        .server
-        .metastore()
-        .beforeCall(
-            "fire_listener_event",
-            () -> {
-              throw new AssertionError("closes the connection");
-            });
+    loseEvents();
     catalog.run("truncate table late");
     assertThat(eventsAfter(before)).isEmpty();
     assertThat(loaded).doesNotExist();
     // Hive gives the files of each write the same names.
     Files.writeString(loaded, "2\n");
     catalog.server.recover();
+    catalog.server.metastore().beforeCall("fire_listener_event", () -> {});
+    catalog.server.recover();
+    assertThat(eventsAfter(before)).map(Event::replaces).containsExactly(true);
     assertThat(loaded).hasContent("2");
+  }
+
+  private static void loseEvents() {
+    catalog
+        .server
+        .metastore()
+        .beforeCall(
+            "fire_listener_event",
+            () -> {
+              loseEvents();
+              throw new AssertionError("closes the connection");
+            });
   }
 
   /** Runs a statement, and checks that its events name exactly the files that it has added. */

@@ -249,13 +249,14 @@ final class FaultSweepTest {
     assertThat(sweepWithoutViolation(title, kinds, faults)).containsKey("error");
   }
 
+  /** Only the first call, which removes the old row count before the commit, fails the write. */
   @Test
   void refusedStatisticsUndoNoWrite() throws Exception {
     assertThat(
             sweepWithoutViolation(
                 "FROM … INSERT … INSERT, two tables", "EXTERNAL", "metastore alter_table.*GOOD"))
         .containsKey("success")
-        .doesNotContainKey("error");
+        .containsEntry("error", 1);
   }
 
   /** Returns how often each outcome has occurred. */

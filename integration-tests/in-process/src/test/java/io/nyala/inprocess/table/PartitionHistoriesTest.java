@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -59,23 +61,88 @@ final class PartitionHistoriesTest {
   }
 
   @Test
-  void filesOfHiveAreReadByThePartitionsOwnProperties() throws IOException {
+  void filesOfHiveAreReadByThePartitionsOwnProperties() throws Exception {
     create("foreign_files", "row format delimited fields terminated by '#'");
     addFilesOfHive("foreign_files", "1#a", "2#c");
     admin.run(
         "alter table foreign_files set tblproperties ('field.delim' = ',')",
-        "insert into foreign_files values (3, 'd#e', 1), (4, 'f', 2)");
+        "insert into foreign_files values (4, 'f', 2)");
+    assertThat(admin.error("insert into foreign_files values (3, 'd#e', 1)"))
+        .contains("Hive would misread");
+    // Release 0.3.0 has written such files.
+    Files.writeString(
+        server.location("foreign_files").resolve("p=1/000000_0." + QueryIds.create(Instant.EPOCH)),
+        "3,d#e\n");
+    admin.run("refresh foreign_files");
     assertRowsSurviveCopies("foreign_files", "[[1, a, 1], [2, c, 1], [3, d#e, 1], [4, f, 2]]");
+    admin.run(
+        "insert overwrite table foreign_files select * from foreign_files",
+        "insert into foreign_files values (5, 'g', 1)");
+    assertThat(delimitersOf("foreign_files")).containsExactly(",", ",");
   }
 
   @Test
-  void filesOfNyalaKeepTheTablesPropertiesByWhichTheyWereWritten() {
+  void partitionsGetTheTablesPropertiesByWhichTheirFilesAreWritten() throws Exception {
     create(
         "own_files",
         "row format delimited fields terminated by '#' tblproperties ('field.delim' = ',')");
     admin.run(
-        "insert into own_files values (1, 'a#b', 1)", "insert into own_files values (2, 'c', 1)");
-    assertRowsSurviveCopies("own_files", "[[1, a#b, 1], [2, c, 1]]");
+        "insert into own_files values (1, 'a#b', 1)", "insert into own_files values (2, 'c', 1)",
+        "alter table own_files add partition (p = 2)", "insert into own_files values (3, 'd', 2)");
+    assertThat(delimitersOf("own_files")).containsExactly(",", ",");
+    assertRowsSurviveCopies("own_files", "[[1, a#b, 1], [2, c, 1], [3, d, 2]]");
+  }
+
+  private static List<String> delimitersOf(String table) throws Exception {
+    return server.metastore().partitions("default", table).values().stream()
+        .map(partition -> partition.getSd().getSerdeInfo().getParameters().get("field.delim"))
+        .toList();
+  }
+
+  @Test
+  void aWriteRemovesTheSkewedLocationsThatWouldHideItsRows() throws Exception {
+    create("skewed", "skewed by (id) on (1)");
+    String locate = "alter table skewed partition (p = %d) set skewed location (1 = 'file:%s')";
+    admin.run(
+        "alter table skewed add partition (p = 1) partition (p = 2)",
+        locate.formatted(1, server.location("skewed") + "/p=1/id=1"),
+        locate.formatted(2, server.location("skewed") + "-outside"),
+        "insert into skewed values (1, 'a', 1)");
+    assertThat(admin.error("insert into skewed values (1, 'a', 2)")).contains("SKEWED LOCATION");
+    assertThat(server.metastore().partitions("default", "skewed").values())
+        .map(partition -> partition.getSd().getSkewedInfo().getSkewedColValueLocationMapsSize())
+        .containsExactly(0, 1);
+    assertThat(admin.rows("select * from skewed")).isEqualTo("[[1, a, 1]]");
+  }
+
+  @Test
+  void protectModeRefusesWrites() {
+    create("guarded", "");
+    admin.run("insert into guarded values (1, 'a', 1)");
+    for (String flag : List.of("READ_ONLY", "OFFLINE")) {
+      server.alter("guarded", Map.of("PROTECT_MODE", "NO_DROP," + flag));
+      for (String write :
+          List.of("truncate table guarded", "insert overwrite table guarded values (2, 'b', 1)")) {
+        assertThat(admin.error(write)).contains("PROTECT_MODE");
+      }
+      admin.run(
+          "alter table guarded disable " + flag.replace("_", ""),
+          "insert into guarded values (1, 'a', 1)");
+    }
+    assertThat(admin.rows("select sum(id) from guarded")).isEqualTo("[[3]]");
+  }
+
+  @Test
+  void noAccurateRowCountIsLeftWhenAWriteCommits() {
+    admin.run("create table counted (id int)", "insert into counted values (1)");
+    String show = "show tblproperties counted";
+    assertThat(admin.rows(show)).contains("COLUMN_STATS_ACCURATE");
+    List<String> atCommit = new ArrayList<>();
+    server.atFaultPoint(
+        "storage.commit.before-decision", () -> atCommit.add(new AdminSession(server).rows(show)));
+    admin.run("insert into counted values (2)");
+    assertThat(atCommit).singleElement().asString().doesNotContain("COLUMN_STATS_ACCURATE");
+    assertThat(admin.rows(show)).contains("COLUMN_STATS_ACCURATE", "numRows, 2");
   }
 
   @Test

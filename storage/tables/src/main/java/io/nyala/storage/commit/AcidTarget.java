@@ -156,12 +156,18 @@ final class AcidTarget {
       ChangePlanner.requireUnpadded(table, allPartitions.values(), written);
     }
     existingPartitions.putAll(ChangePlanner.fetchExisting(snapshot, table, allPartitions, written));
+    ChangePlanner.requireUnprotected(table, existingPartitions.values());
+    if (existingPartitions.values().stream().anyMatch(SkewedLocations::existIn)) {
+      throw SkewedLocations.refusal(table.name(), "in a transactional table");
+    }
     Map<String, PartitionFiles> partitions = new LinkedHashMap<>();
 
     for (WrittenFile file : files) {
       PartitionSnapshot existingPartition = existingPartitions.get(file.partitionName());
       if (existingPartition != null) {
         ChangePlanner.requireSameFormat(table, table, existingPartition);
+      } else if (table.isPartitioned()) {
+        PartitionFormats.requireUncontradicted(table, table.storage());
       }
       int slash = file.fileName().indexOf('/');
       partitions

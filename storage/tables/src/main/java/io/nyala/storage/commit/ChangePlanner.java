@@ -47,6 +47,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +75,9 @@ final class ChangePlanner {
    * map.
    */
   private final Map<String, ExistingRows> existingRows = new HashMap<>();
+
+  /** The existing partitions that {@link #plan} changes. */
+  private final List<PartitionSnapshot> changedPartitions = new ArrayList<>();
 
   /**
    * Creates a planner for one target.
@@ -137,6 +141,8 @@ final class ChangePlanner {
     }
     Map<String, PartitionSnapshot> existing =
         fetchExisting(currentSnapshot, current, allPartitions, newFilesByPartition.keySet());
+    requireUnprotected(current, existing.values());
+    changedPartitions.addAll(existing.values());
     Map<String, List<DataFile>> oldFiles =
         listExistingFiles(currentSnapshot, current, existing, newFilesByPartition);
     Map<String, List<DataFile>> replacedFiles = new HashMap<>();
@@ -145,15 +151,11 @@ final class ChangePlanner {
     List<PartitionChange> changes = new ArrayList<>();
     newFilesByPartition.forEach((name, written) -> {
       PartitionSnapshot existingPartition = existing.get(name);
-      Optional<FormatChange> formatChange =
-          written.isEmpty() ? Optional.empty() : planFormatChange(existingPartition);
-      if (!written.isEmpty() && (formatChange.isEmpty() || !target.overwrite())) {
-        requireSameFormat(
-            target.table(),
-            current,
-            existingPartition == null ? asSinglePartition(current) : existingPartition);
-      }
       List<DataFile> old = oldFiles.getOrDefault(name, List.of());
+      Optional<FormatChange> formatChange =
+          written.isEmpty()
+              ? Optional.empty()
+              : planFormat(current, existingPartition, old.isEmpty());
       String location =
           writeTransactions
               .hdfs()
@@ -343,20 +345,57 @@ final class ChangePlanner {
     return existing;
   }
 
+  /** Must precede the commit decision: see {@link CommitSteps.CommitCatalog#removeShortcuts}. */
+  void removeShortcuts() {
+    writeTransactions.steps().removeShortcuts(target.table().name(), changedPartitions);
+  }
+
+  /** Enforces OFFLINE and READ_ONLY in the property PROTECT_MODE of Hive 1. */
+  static void requireUnprotected(TableSnapshot table, Collection<PartitionSnapshot> partitions) {
+    if (Stream.concat(
+            Stream.of(table.parameters()), partitions.stream().map(PartitionSnapshot::parameters))
+        .map(parameters -> parameters.getOrDefault("PROTECT_MODE", ""))
+        .anyMatch(flags -> flags.matches("(?i)(.*,)?(OFFLINE|READ_ONLY)(,.*)?"))) {
+      throw new NyalaException(
+          ErrorCode.DDL_FAILED,
+          "Cannot write to "
+              + table.name()
+              + ": the table or a partition is protected by PROTECT_MODE. Run ALTER TABLE …"
+              + " [PARTITION (…)] DISABLE READONLY or DISABLE OFFLINE first");
+    }
+  }
+
   /**
    * Returns the change that gives a partition the format of its new files, as in Hive. For an
-   * append, it only stores the properties that the partition has inherited so far.
+   * append, it only stores the properties that the partition has inherited so far. Throws if the
+   * partition keeps files of another format.
+   *
+   * @param partition null for a new one
    */
-  private Optional<FormatChange> planFormatChange(@Nullable PartitionSnapshot partition) {
-    StorageFormat written = target.table().storage();
-    return partition != null
-            && !partition.name().isEmpty()
-            && !formatComparisonKey(partition.storage()).equals(formatComparisonKey(written))
+  private Optional<FormatChange> planFormat(
+      TableSnapshot current, @Nullable PartitionSnapshot partition, boolean isEmpty) {
+    StorageFormat declared = target.table().storage();
+    StorageFormat written = PartitionFormats.asWritten(target.table(), declared);
+    if (partition == null || partition.name().isEmpty()) {
+      requireSameFormat(target.table(), current, asSinglePartition(current));
+      return current.isPartitioned() && !written.equals(declared)
+          ? Optional.of(new FormatChange(target.queryId(), declared, written))
+          : Optional.empty();
+    }
+    StorageFormat own = partition.storage();
+    boolean replacesFormat =
+        target.overwrite() || (isEmpty && PartitionFormats.isContradicted(target.table(), own));
+    boolean isChanged =
+        !formatComparisonKey(own).equals(formatComparisonKey(written))
             // A rollback could not restore the column types that such files need.
-            && !RcFileTypeChanges.hasChangedColumns(partition.storage())
+            && !RcFileTypeChanges.hasChangedColumns(own)
             // The change would replace the column names by which the remaining files are read.
-            && (target.overwrite() || !OwnSerdeProperties.hasMarks(partition.storage()))
-        ? Optional.of(new FormatChange(target.queryId(), partition.storage(), written))
+            && (replacesFormat || !OwnSerdeProperties.hasMarks(own));
+    if (!isChanged || !replacesFormat) {
+      requireSameFormat(target.table(), current, partition);
+    }
+    return isChanged
+        ? Optional.of(new FormatChange(target.queryId(), own, written))
         : Optional.empty();
   }
 
@@ -406,8 +445,14 @@ final class ChangePlanner {
    */
   static void requireSameFormat(
       TableSnapshot tableAtPlanningTime, TableSnapshot current, PartitionSnapshot partition) {
-    StorageFormat written = tableAtPlanningTime.storage();
-    if (formatComparisonKey(current.formatOf(partition)).equals(formatComparisonKey(written))) {
+    if (!partition.name().isEmpty()) {
+      PartitionFormats.requireUncontradicted(tableAtPlanningTime, partition.storage());
+    }
+    if (formatComparisonKey(
+            PartitionFormats.asWritten(tableAtPlanningTime, current.formatOf(partition)))
+        .equals(
+            formatComparisonKey(
+                PartitionFormats.asWritten(tableAtPlanningTime, tableAtPlanningTime.storage())))) {
       return;
     }
     throw new NyalaException(

@@ -1,5 +1,6 @@
 package io.nyala.storage.commit;
 
+import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -27,6 +28,7 @@ import io.nyala.storage.snapshot.QuerySnapshot;
 import java.nio.file.NoSuchFileException;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.ConcurrentModificationException;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -36,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
@@ -106,6 +109,12 @@ public final class CommitSteps {
      */
     void prepare(TableChange change);
 
+    /**
+     * Precedes the decision, and removes what would give Hive wrong answers about the new rows: the
+     * accurate row counts and the skewed locations of existing partitions.
+     */
+    void removeShortcuts(TableName table, Collection<PartitionSnapshot> changed);
+
     /** Returns a table without using the cache; empty for a directory or a dropped table. */
     Optional<TableSnapshot> currentTable(TableName name);
 
@@ -125,7 +134,7 @@ public final class CommitSteps {
     /** Returns whether the metastore may have a partition, format or row count from a change. */
     boolean mayShowChange(TableChange change);
 
-    /** Tells other engines which files the write has added. May be repeated; never fails. */
+    /** Tells other engines which files the write has added. May be repeated. */
     void sendEvents(CommitRecord record);
 
     /** Removes the changed table or directory from all caches. */
@@ -228,6 +237,10 @@ public final class CommitSteps {
     record.tables().forEach(catalog::prepare);
   }
 
+  void removeShortcuts(TableName table, Collection<PartitionSnapshot> changed) {
+    catalog.removeShortcuts(table, changed);
+  }
+
   boolean removeDroppedRows(List<TableChange> changes, String hdfsUser) {
     return changes.stream().anyMatch(change -> catalog.removeDroppedRows(change, hdfsUser));
   }
@@ -312,7 +325,7 @@ public final class CommitSteps {
    * @param log see {@link FileReplacement#remove}
    */
   void rollForward(CommitRecord record, CommitState state, Consumer<String> log) {
-    rollForward(record, state, log, () -> storeStatistics(record, () -> {}));
+    rollForward(record, state, log, () -> storeStatistics(record, () -> {}), _ -> false);
   }
 
   /**
@@ -320,9 +333,14 @@ public final class CommitSteps {
    *
    * @param statistics calls {@link #storeStatistics}. It runs once the write cannot be undone, so a
    *     failure only leaves the remaining steps to recovery
+   * @param givesUp says after which failures the write ends without its events
    */
   void rollForward(
-      CommitRecord record, CommitState state, Consumer<String> log, Runnable statistics) {
+      CommitRecord record,
+      CommitState state,
+      Consumer<String> log,
+      Runnable statistics,
+      Predicate<NyalaException> givesUp) {
     if (state == CommitState.COMMIT) {
       publish(record);
       advance(
@@ -338,7 +356,7 @@ public final class CommitSteps {
     if (!record.replacement().isMerge()) {
       statistics.run();
     }
-    finish(record, log);
+    finish(record, log, givesUp);
   }
 
   /** Stores the row counts and sizes of an applied write, and then further statistics. */
@@ -606,15 +624,27 @@ public final class CommitSteps {
    * files and the staging directories, sends the events, and marks the record as finished. Call
    * this method after the write's new files have become visible to readers.
    */
-  private void finish(CommitRecord record, Consumer<String> log) {
+  private void finish(
+      CommitRecord record, Consumer<String> log, Predicate<NyalaException> givesUp) {
     if (!record.marksKey().isEmpty()) {
       faults.reach("storage.marks.before-confirm");
       markLog.confirmCommit(record.marksKey(), record.queryId());
     }
+    // While the events are retried, replaced files stay hidden: a repeated removal could hit a new
+    // file of the same name. An object store hides no files, so there the events come last.
+    boolean hidesFiles =
+        record.tables().stream()
+            .flatMap(change -> change.deletes().stream())
+            .noneMatch(file -> hdfs.isObjectStore(new Path(file.path())));
+    if (hidesFiles) {
+      sendEvents(record, givesUp);
+    }
     replacement(record).remove(log);
     removeStagingDirectories(record);
     faults.reach("storage.commit.before-finished");
-    catalog.sendEvents(record);
+    if (!hidesFiles) {
+      sendEvents(record, givesUp);
+    }
     commitLog.changeState(record, CommitState.APPLIED, CommitState.FINISHED);
     invalidateCaches(record);
   }
@@ -632,8 +662,25 @@ public final class CommitSteps {
 
   /** Tells other engines about an applied write whose clean-up is left to recovery. */
   void announce(CommitRecord record) {
-    catalog.sendEvents(record);
+    sendEvents(record, _ -> true);
     invalidateCaches(record);
+  }
+
+  private void sendEvents(CommitRecord record, Predicate<NyalaException> givesUp) {
+    try {
+      catalog.sendEvents(record);
+    } catch (NyalaException e) {
+      if (ServiceFailures.isFailedCall(e)
+          && !ServiceFailures.isUnknownCall(e)
+          && !givesUp.test(e)) {
+        throw e;
+      }
+      LOG.warn(
+          "Cannot send the insert events of query {}; run REFRESH {} in Impala: {}",
+          record.queryId(),
+          record.tableNames(),
+          e.getMessage());
+    }
   }
 
   void removeStagingDirectories(CommitRecord record) {

@@ -68,7 +68,7 @@ final class FailedCommit {
     if (ServiceFailures.isFailedCall(failure) && isApplied()) {
       steps.announce(record);
       log.accept(
-          "The write is complete. Its statistics or the removal of hidden files will follow later");
+          "The write is complete. Its statistics, its events or the removal of hidden files will follow later");
       LOG.warn("Cannot clean up after query {} yet: {}", record.queryId(), failure.getMessage());
       return;
     }

@@ -20,6 +20,7 @@ import io.nyala.storage.metastore.edit.CatalogEditor.NewPartition;
 import io.nyala.storage.metastore.edit.StatisticsWriter;
 import io.nyala.storage.metastore.edit.WriteEvents;
 import io.nyala.storage.metastore.model.MetastoreObjects;
+import io.nyala.storage.metastore.source.TemporaryMetastore;
 import io.nyala.storage.metastore.statistics.StatisticsDelta;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
 import io.nyala.storage.metastore.store.EventLog.PartitionWrite;
@@ -27,6 +28,7 @@ import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,6 +89,22 @@ public record MetastoreCommitCatalog(
     catalog.metastore().router().temporaryTables().recordWrite(change.table());
     if (change.partitions().stream().anyMatch(one -> one.formatChange().isPresent())) {
       editor.requireAlterable(change.table());
+    }
+  }
+
+  @Override
+  public void removeShortcuts(TableName table, Collection<PartitionSnapshot> changed) {
+    if (TemporaryMetastore.isTemporary(table)) {
+      return;
+    }
+    SkewedLocations.remove(catalog.metastore(), editor, table, changed);
+    List<String> counted =
+        changed.stream()
+            .filter(one -> one.parameters().containsKey(StatisticsStore.ACCURACY_PARAMETER))
+            .map(PartitionSnapshot::name)
+            .toList();
+    if (!counted.isEmpty()) {
+      statisticsWriter.clearRowCounts(table, counted);
     }
   }
 
@@ -210,7 +228,7 @@ public record MetastoreCommitCatalog(
             table -> snapshot.partitionsWhere(table, id -> changed.containsKey(id.name())).stream())
         .anyMatch(stored -> {
           PartitionChange partition = changed.get(stored.name());
-          if (partition.formatChange().isPresent()) {
+          if (partition.formatChange().isPresent() && !partition.isNewPartition()) {
             return !partition.formatChange().get().before().equals(stored.storage());
           }
           return ChangePlanner.storedRowCount(stored) == partition.rows()
@@ -329,13 +347,10 @@ public record MetastoreCommitCatalog(
     }
   }
 
-  /**
-   * Sends the insert events of a write, and only logs a failure. The write must not stay unfinished
-   * for a later attempt: recovery would delete the replaced files again, and by then another engine
-   * may have reused their names.
-   */
+  /** A failure for one table does not keep the other tables from getting their events. */
   @Override
   public void sendEvents(CommitRecord record) {
+    NyalaException failure = null;
     for (TableName table : record.tables().stream().map(TableChange::table).distinct().toList()) {
       if (DirectoryTarget.isDirectoryTarget(table) || !events.isEnabledFor(table)) {
         continue;
@@ -343,12 +358,11 @@ public record MetastoreCommitCatalog(
       try {
         events.sendInserts(table, partitionWrites(record, table));
       } catch (NyalaException e) {
-        LOG.warn(
-            "Cannot send the insert events of query {}; run REFRESH {} in Impala: {}",
-            record.queryId(),
-            table,
-            e.getMessage());
+        failure = e;
       }
+    }
+    if (failure != null) {
+      throw failure;
     }
   }
 

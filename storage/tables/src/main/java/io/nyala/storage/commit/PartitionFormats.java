@@ -2,11 +2,15 @@ package io.nyala.storage.commit;
 
 import io.nyala.spi.catalog.OwnSerdeProperties;
 import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.commit.log.CommitRecord.PartitionChange;
 import io.nyala.storage.commit.log.FormatChange;
 import io.nyala.storage.metastore.edit.CatalogEditor;
+import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.StorageDescriptorEditor;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
@@ -18,9 +22,49 @@ import java.util.function.Consumer;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
 import org.apache.hadoop.hive.metastore.api.Partition;
 
-/** Stores the {@link FormatChange}s of a commit in the metastore. Both methods are idempotent. */
+/** Stores the {@link FormatChange}s of a commit in the metastore. Each method is idempotent. */
 final class PartitionFormats {
   private PartitionFormats() {}
+
+  /**
+   * Returns a format in which the table's TBLPROPERTIES replace the values that they contradict.
+   * Files are written by the TBLPROPERTIES, but Hive reads them by their partition's values.
+   */
+  static StorageFormat asWritten(TableSnapshot table, StorageFormat format) {
+    Map<String, String> parameters = table.parameters();
+    Map<String, String> properties = new HashMap<>(format.serdeProperties());
+    boolean hasDelimiter =
+        properties.containsKey("field.delim") || parameters.containsKey("field.delim");
+    properties.replaceAll((key, value) ->
+        !parameters.getOrDefault(key, value).equals(value)
+                && HiveProperty.affectsReadingOfFiles(key)
+                && !(hasDelimiter && key.equals("serialization.format"))
+                && !OwnSerdeProperties.marks(
+                        format.withSerdeProperties(Map.of(key, value)), parameters)
+                    .isEmpty()
+            ? parameters.get(key)
+            : value);
+    return properties.equals(format.serdeProperties())
+        ? format
+        : format.withSerdeProperties(properties);
+  }
+
+  static boolean isContradicted(TableSnapshot table, StorageFormat ofPartition) {
+    return !asWritten(table, ofPartition).equals(ofPartition);
+  }
+
+  static void requireUncontradicted(TableSnapshot table, StorageFormat ofPartition) {
+    if (isContradicted(table, ofPartition)) {
+      throw new NyalaException(
+          ErrorCode.WRONG_FILE_FORMAT,
+          "Cannot add rows to a partition of "
+              + table.name()
+              + ": the TBLPROPERTIES contradict its SERDEPROPERTIES, so Hive would misread them."
+              + (table.has(TableCapability.METASTORE_TRANSACTIONS)
+                  ? " Copy the rows to a table that has only one of the two values"
+                  : " Rewrite the partition with INSERT OVERWRITE first"));
+    }
+  }
 
   static void apply(CatalogEditor editor, TableSnapshot table, List<PartitionChange> partitions) {
     alter(

@@ -158,7 +158,7 @@ final class WriteRecovery {
       }
       case APPLIED ->
           steps.rollForward(
-              record, state, serverLog(record), () -> storeStatistics(record, givesUp));
+              record, state, serverLog(record), () -> storeStatistics(record, givesUp), givesUp);
       case FINISHED, WITHDRAWN -> {}
     }
     refusals.forget(writeKey(record));

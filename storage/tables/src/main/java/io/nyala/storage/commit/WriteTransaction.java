@@ -209,7 +209,7 @@ public final class WriteTransaction implements StagedWrite {
    * or without the commit.
    */
   public void replaceFiles(TableChange change) {
-    commit(() -> List.of(change), true, () -> {});
+    commit(() -> List.of(change), true, () -> {}, () -> {});
   }
 
   private void commit(List<SinkReport> reports, List<ForcedPartitions> forcedPartitionsByTarget) {
@@ -217,6 +217,7 @@ public final class WriteTransaction implements StagedWrite {
     commit(
         () -> planChangesUnderLock(reports, forcedPartitionsByTarget, planners),
         false,
+        () -> planners.forEach(ChangePlanner::removeShortcuts),
         () -> updateColumnStatistics(planners, reports));
   }
 
@@ -305,7 +306,10 @@ public final class WriteTransaction implements StagedWrite {
   }
 
   private void commit(
-      Supplier<List<TableChange>> plan, boolean isMerge, Runnable columnStatistics) {
+      Supplier<List<TableChange>> plan,
+      boolean isMerge,
+      Runnable beforeDecision,
+      Runnable columnStatistics) {
     CommitRecord record;
     try {
       writeMarksUpdate.ifPresent(update -> update.claim(intentRecord, 0, cancellation));
@@ -320,6 +324,7 @@ public final class WriteTransaction implements StagedWrite {
               replacement(isMerge));
       writeTransactions.steps().requireHdfsPermissions(record);
       writeTransactions.steps().prepareCatalog(record);
+      beforeDecision.run();
       writeTransactions.locks().requireThreadStillHoldsLocks();
       if (isMerge) {
         cancellation.check();
@@ -351,7 +356,8 @@ public final class WriteTransaction implements StagedWrite {
           record,
           CommitState.COMMIT,
           logLines::add,
-          () -> steps.storeStatistics(record, columnStatistics));
+          () -> steps.storeStatistics(record, columnStatistics),
+          _ -> false);
     } catch (NyalaException e) {
       if (!isDecided && steps.tryToPreventCommit(intentRecord)) {
         rollBack();

@@ -35,7 +35,6 @@ public final class AcidStatisticsWriter {
   private final StatisticsWriter statisticsWriter;
 
   public AcidStatisticsWriter(MetastoreCatalog catalog, StatisticsWriter statisticsWriter) {
-
     this.catalog = catalog;
     this.statisticsWriter = statisticsWriter;
   }
@@ -69,19 +68,15 @@ public final class AcidStatisticsWriter {
         // The mark is removed twice. The metastore accepts column statistics only if the mark is
         // absent, and storing them makes the metastore set the mark again for those columns.
         removeAccuracyMarkAndUpdateCounts(table, partitions, Optional.empty(), false);
-        storeColumnStatistics(table, columnStatistics);
+        try {
+          statisticsWriter.updateColumnStatistics(table, columnStatistics);
+        } catch (NyalaException e) {
+          LOG.warn("Cannot update the column statistics of {}: {}", table.name(), e.getMessage());
+        }
       }
       removeAccuracyMarkAndUpdateCounts(table, partitions, writeIdentity, true);
     } finally {
       catalog.invalidate(table.name());
-    }
-  }
-
-  private void storeColumnStatistics(TableSnapshot table, List<StatisticsDelta> columnStatistics) {
-    try {
-      statisticsWriter.updateColumnStatistics(table, columnStatistics);
-    } catch (NyalaException e) {
-      LOG.warn("Cannot update the column statistics of {}: {}", table.name(), e.getMessage());
     }
   }
 

@@ -62,7 +62,6 @@ public final class StatisticsWriter {
    */
   public StatisticsWriter(
       MetastoreCatalog catalog, CatalogEditor editor, ParallelCalls parallelCalls) {
-
     this.catalog = catalog;
     this.editor = editor;
     this.statisticsStore = new StatisticsStore(catalog.router());

@@ -34,7 +34,7 @@ public final class WriteEvents {
 
   /**
    * Sends an INSERT event for each partition of a plain table. Call this method after the replaced
-   * files were deleted, because Impala lists the directories when it gets the event.
+   * files were hidden, because Impala lists the directories when it gets the event.
    */
   public void sendInserts(TableName table, List<PartitionWrite> writes) {
     batches(table, writes).forEach(batch -> log.sendInserts(table, batch));

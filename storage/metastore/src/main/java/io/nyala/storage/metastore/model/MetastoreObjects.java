@@ -258,6 +258,11 @@ public final class MetastoreObjects {
    */
   private static Map<String, String> partitionParameters(TableSnapshot table, Partition partition) {
     Map<String, String> parameters = StorageFormats.withoutNullEntries(partition.getParameters());
+    if (partition.isSetSd()
+        && partition.getSd().isSetSkewedInfo()
+        && partition.getSd().getSkewedInfo().getSkewedColValueLocationMapsSize() > 0) {
+      parameters.put(PartitionSnapshot.SKEWED_PARAMETER, "true");
+    }
     if (table.buckets().isPresent()) {
       if (!hasSameBucketing(table.buckets().get(), partition.getSd())) {
         parameters.put(BucketFileNames.BUCKETS_ALTERED_PARAMETER, "true");
