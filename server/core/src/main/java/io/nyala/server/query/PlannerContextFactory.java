@@ -52,8 +52,8 @@ record PlannerContextFactory(
             context.access(),
             new QueryConstants(
                 queryId,
-                // Arrow, Iceberg and Spark keep no finer digits of current_timestamp.
-                clock.instant().truncatedTo(ChronoUnit.MICROS),
+                // Avro keeps no finer digits of current_timestamp.
+                clock.instant().truncatedTo(ChronoUnit.MILLIS),
                 settings.zone(),
                 context.access().identity().user(),
                 context.access().identity().groups(),
