@@ -3,6 +3,7 @@ package io.nyala.semantics.compile;
 import static java.util.Objects.requireNonNull;
 
 import io.nyala.semantics.vector.VectorView;
+import io.nyala.spi.vector.ByteCodes;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.ConstantVector;
 import io.nyala.spi.vector.DictionaryVector;
@@ -10,7 +11,9 @@ import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,18 +32,16 @@ final class DictionaryFilter {
   /** Dictionaries are kept between batches, without a reservation of memory. */
   private static final int MAX_CONSTANT_BYTES = 16 << 10;
 
-  private static final byte NOT_EVALUATED = 0;
-  private static final byte TRUE = 1;
-  private static final byte FALSE_OR_NULL = 2;
-
   private final List<Integer> columnIndexes;
   private final RowCondition condition;
 
   /** The dictionary of each input column, for which {@link #results} is valid. */
   private FlatVector[] dictionaries = {};
 
-  /** The result for each combination. */
-  private byte[] results = {};
+  /** For each combination, 0 if the condition is known not to be true, and otherwise 1. */
+  private byte[] mayBeTrue = {};
+
+  private boolean[] isEvaluated = {};
 
   private @Nullable FlatVector lastDictionary;
   private int unevaluatedCount;
@@ -57,6 +58,13 @@ final class DictionaryFilter {
    * if there are too many combinations.
    */
   int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
+    ByteCodes codes =
+        columnIndexes.size() == 1 && batch.column(columnIndexes.get(0)) instanceof LazyVector lazy
+            ? lazy.undecodedCodes()
+            : null;
+    if (codes != null) {
+      return filterCodes(batch, codes, rows, count, selectedRows);
+    }
     DictionaryVector[] columns = new DictionaryVector[columnIndexes.size()];
     for (int i = 0; i < columns.length; i++) {
       DictionaryVector encoded = asDictionary(batch.column(columnIndexes.get(i)));
@@ -69,20 +77,35 @@ final class DictionaryFilter {
         || !(hasResultsFor(columns) || tryReset(columns, maxCombinations(columns, count)))) {
       return condition.filter(batch, rows, count, selectedRows);
     }
-    if (results.length == 1) {
+    if (mayBeTrue.length == 1) {
       // All columns are constant, so the first row stands for all rows of this and later batches.
       if (unevaluatedCount > 0) {
-        evaluateNewCombinations(batch, columns[0].ids(), rows, Math.min(1, count));
+        var unused = evaluateNewCombinations(batch, row -> 0, rows, Math.min(1, count));
       }
-      int found = results[0] == TRUE ? count : 0;
-      System.arraycopy(rows, 0, selectedRows, 0, found);
+      int found = mayBeTrue[0] * count;
+      if (rows != selectedRows) {
+        System.arraycopy(rows, 0, selectedRows, 0, found);
+      }
       return found;
     }
     int[] combinations = combinationsByRow(columns, rows, count);
     if (unevaluatedCount > 0) {
-      evaluateNewCombinations(batch, combinations, rows, count);
+      var unused = evaluateNewCombinations(batch, row -> combinations[row], rows, count);
     }
     return selectTrueRows(combinations, rows, count, selectedRows);
+  }
+
+  /** Filters a cached column, which is decoded only if a row has a code that is not yet known. */
+  private int filterCodes(
+      VectorBatch batch, ByteCodes codes, int[] rows, int count, int[] selectedRows) {
+    if (dictionaries.length == 0 || dictionaries[0] != codes.dictionary()) {
+      reset(new FlatVector[] {codes.dictionary()}, codes.dictionary().size());
+    }
+    int found = codes.retain(mayBeTrue, rows, count, selectedRows);
+    return unevaluatedCount > 0
+            && evaluateNewCombinations(batch, codes::codeOf, selectedRows, found)
+        ? codes.retain(mayBeTrue, selectedRows, found, selectedRows)
+        : found;
   }
 
   /**
@@ -128,10 +151,16 @@ final class DictionaryFilter {
         return false;
       }
     }
-    dictionaries = next;
-    results = new byte[(int) combinationCount];
-    unevaluatedCount = results.length;
+    reset(next, (int) combinationCount);
     return true;
+  }
+
+  private void reset(FlatVector[] next, int combinationCount) {
+    dictionaries = next;
+    mayBeTrue = new byte[combinationCount];
+    Arrays.fill(mayBeTrue, (byte) 1);
+    isEvaluated = new boolean[combinationCount];
+    unevaluatedCount = combinationCount;
   }
 
   /** Returns an array that holds the combination of each given row at the row's position. */
@@ -153,21 +182,23 @@ final class DictionaryFilter {
     return combinations;
   }
 
-  private void evaluateNewCombinations(
-      VectorBatch batch, int[] combinations, int[] rows, int count) {
+  /** Returns whether one of the rows had a new combination. */
+  private boolean evaluateNewCombinations(
+      VectorBatch batch, IntUnaryOperator combinationOf, int[] rows, int count) {
     if (firstRows.length < count) {
       firstRows = new int[count];
     }
     int newCount = 0;
     for (int i = 0; i < count; i++) {
-      int combination = combinations[rows[i]];
-      if (results[combination] == NOT_EVALUATED) {
-        results[combination] = FALSE_OR_NULL;
+      int combination = combinationOf.applyAsInt(rows[i]);
+      if (!isEvaluated[combination]) {
+        isEvaluated[combination] = true;
+        mayBeTrue[combination] = 0;
         firstRows[newCount++] = rows[i];
       }
     }
     if (newCount == 0) {
-      return;
+      return false;
     }
     // Invalidate the results until the evaluation succeeds. After a failure, the operator may try
     // fewer rows.
@@ -175,20 +206,20 @@ final class DictionaryFilter {
     dictionaries = new FlatVector[0];
     int trueCount = condition.filter(batch, firstRows, newCount, firstRows);
     for (int i = 0; i < trueCount; i++) {
-      results[combinations[firstRows[i]]] = TRUE;
+      mayBeTrue[combinationOf.applyAsInt(firstRows[i])] = 1;
     }
     dictionaries = current;
     unevaluatedCount -= newCount;
+    return true;
   }
 
   private int selectTrueRows(int[] combinations, int[] rows, int count, int[] selectedRows) {
-    byte[] known = results;
+    byte[] known = mayBeTrue;
     int found = 0;
     for (int i = 0; i < count; i++) {
       int row = rows[i];
       selectedRows[found] = row;
-      // Only TRUE is odd. Adding the lowest bit avoids a branch that is hard to predict.
-      found += known[combinations[row]] & TRUE;
+      found += known[combinations[row]]; // avoids a branch that is hard to predict
     }
     return found;
   }

@@ -14,10 +14,12 @@ import io.nyala.spi.expression.Expression.ColumnReference;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.PhysicalKind;
+import io.nyala.spi.vector.ByteCodes;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.ConstantVector;
 import io.nyala.spi.vector.DictionaryVector;
 import io.nyala.spi.vector.FlatVector;
+import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import java.lang.management.ManagementFactory;
@@ -114,6 +116,31 @@ class DictionaryInputsTest {
       }
     }
     assertThat(evaluatedRows).containsOnly(4);
+  }
+
+  @Test
+  void cachedCodesAreDecodedOnlyForANewCodeOfASelectedRow() {
+    BatchProcessor processor =
+        processor(
+            ExpressionCompiler.compiling(),
+            "b = 'open' and assert_true(a <> 'hidden') is null and a = 'x'",
+            "b");
+    FlatVector entries = dictionary(List.of("x", "y", "hidden"));
+    int[] ids = IntStream.range(0, 300).map(row -> row % 3).toArray();
+    byte[] codes = new byte[ids.length];
+    IntStream.range(0, ids.length).forEach(row -> codes[row] = (byte) ids[row]);
+    Vector guard = new DictionaryVector(300, dictionary(List.of("open", "open", "closed")), ids);
+    for (boolean isFirst : List.of(true, false)) {
+      LazyVector column =
+          new LazyVector(
+              300,
+              entries.kind(),
+              () -> new DictionaryVector(300, entries, ids),
+              null,
+              new ByteCodes(entries, codes, 0));
+      assertThat(run(processor, new VectorBatch(300, column, guard))).hasSize(100);
+      assertThat(column.isLoaded()).isEqualTo(isFirst);
+    }
   }
 
   @Test

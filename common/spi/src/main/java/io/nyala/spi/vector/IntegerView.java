@@ -22,7 +22,8 @@ public record IntegerView(
     long max,
     boolean @Nullable [] nulls,
     int from,
-    int @Nullable [] ids) {
+    int @Nullable [] ids)
+    implements UndecodedValues {
   /** A bitmap filter tests the first rows of a batch, this many, to estimate its selectivity. */
   private static final int SAMPLE_ROWS = 64;
 

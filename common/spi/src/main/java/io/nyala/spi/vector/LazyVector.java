@@ -15,7 +15,7 @@ public final class LazyVector implements Vector {
   private final int size;
   private final PhysicalKind kind;
   private final @Nullable RowLoader selectedRowsLoader;
-  private final @Nullable IntegerView undecodedIntegers;
+  private final @Nullable UndecodedValues undecoded;
 
   /** Decodes all rows; null once all rows are decoded, or skipped rows are lost. */
   private @Nullable Supplier<Vector> allRowsLoader;
@@ -55,16 +55,16 @@ public final class LazyVector implements Vector {
   }
 
   /**
-   * @param undecodedIntegers the same rows in a form that filters can test; null if there is none.
-   *     With such a view, {@code allRowsLoader} must also work after {@code selectedRowsLoader}.
+   * @param undecoded the same rows in a form that filters can test; null if there is none. With
+   *     such a view, {@code allRowsLoader} must also work after {@code selectedRowsLoader}.
    */
   public LazyVector(
       int size,
       PhysicalKind kind,
       Supplier<Vector> allRowsLoader,
       @Nullable RowLoader selectedRowsLoader,
-      @Nullable IntegerView undecodedIntegers) {
-    this.undecodedIntegers = undecodedIntegers;
+      @Nullable UndecodedValues undecoded) {
+    this.undecoded = undecoded;
     this.size = size;
     this.kind = requireNonNull(kind);
     this.allRowsLoader = requireNonNull(allRowsLoader);
@@ -89,7 +89,7 @@ public final class LazyVector implements Vector {
   /**
    * Decodes only the selected rows. Does nothing if the column has already been decoded or has no
    * {@link RowLoader}. After a partial decoding, the rows that were not selected have arbitrary
-   * values, unless the column has {@link #undecodedIntegers}.
+   * values, unless the column has {@link UndecodedValues}.
    *
    * @param rows row positions in ascending order. The first {@code count} positions are decoded;
    *     there must be at least one. The caller must not change the array afterwards.
@@ -105,7 +105,7 @@ public final class LazyVector implements Vector {
     partiallyLoadedRows = rows;
     // A filter may have rejected the other rows without loading this column. If the operator tries
     // again with smaller batches, the filter needs their true values to reject them again.
-    if (undecodedIntegers == null) {
+    if (undecoded == null) {
       allRowsLoader = null;
     }
     return result;
@@ -146,7 +146,12 @@ public final class LazyVector implements Vector {
 
   /** Returns a view for filters that needs no decoding; null if the column must be loaded. */
   public @Nullable IntegerView undecodedIntegers() {
-    return undecodedIntegers;
+    return undecoded instanceof IntegerView integers ? integers : null;
+  }
+
+  /** Like {@link #undecodedIntegers}, for a column with a small dictionary. */
+  public @Nullable ByteCodes undecodedCodes() {
+    return undecoded instanceof ByteCodes codes ? codes : null;
   }
 
   @Override

@@ -118,7 +118,7 @@ public final class PackedColumn {
         kind,
         () -> page.read(first, count),
         (rows, selectedCount) -> page.read(first, rows, selectedCount),
-        page.integers(first));
+        page.undecoded(first));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.nyala.storage.column;
 
+import io.nyala.spi.vector.ByteCodes;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.DictionaryVector;
 import io.nyala.spi.vector.Vector;
@@ -29,6 +30,11 @@ record PackedDictionaryStrings(
       }
     }
     return new PackedDictionaryStrings(dictionary, low, high);
+  }
+
+  @Override
+  public @Nullable ByteCodes undecoded(int from) {
+    return indexHighBytes == null ? new ByteCodes(dictionary, indexLowBytes, from) : null;
   }
 
   @Override

@@ -69,7 +69,7 @@ final class PackedNumbers implements PackedPage {
   }
 
   @Override
-  public IntegerView integers(int from) {
+  public IntegerView undecoded(int from) {
     return new IntegerView(differences, minimum, minimum, maximum, nulls, from, null);
   }
 

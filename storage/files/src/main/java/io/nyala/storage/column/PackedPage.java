@@ -1,6 +1,6 @@
 package io.nyala.storage.column;
 
-import io.nyala.spi.vector.IntegerView;
+import io.nyala.spi.vector.UndecodedValues;
 import io.nyala.spi.vector.Vector;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +21,8 @@ public sealed interface PackedPage
    */
   Vector read(int from, int[] rows, int selectedCount);
 
-  /** Returns a view for filters that begins at a row; null unless the page holds integers. */
-  default @Nullable IntegerView integers(int from) {
+  /** Returns a view for filters that begins at a row; null if the page has none. */
+  default @Nullable UndecodedValues undecoded(int from) {
     return null;
   }
 

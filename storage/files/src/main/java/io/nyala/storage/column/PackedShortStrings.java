@@ -3,6 +3,7 @@ package io.nyala.storage.column;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorSizes;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,9 @@ final class PackedShortStrings implements PackedPage {
   private final byte[] lengthCodes;
   private final int[] blockStarts;
   private final boolean hasNulls;
+
+  /** The length of all strings, as of dates and codes; -1 if their lengths differ. */
+  private final int commonLength;
 
   /** Returns whether the strings are short, and do not share their bytes with each other. */
   static boolean suits(BytesVector strings) {
@@ -46,6 +50,12 @@ final class PackedShortStrings implements PackedPage {
       }
     }
     hasNulls = anyNull;
+    commonLength =
+        lengthCodes.length > 0
+                && IntStream.range(0, lengthCodes.length)
+                    .allMatch(row -> lengthOf(row) == lengthOf(0))
+            ? lengthOf(0)
+            : -1;
     data = new byte[totalBytes];
     for (int row = 0, start = 0; row < lengthCodes.length; start += lengthOf(row++)) {
       if (lengthOf(row) > 0) {
@@ -63,6 +73,9 @@ final class PackedShortStrings implements PackedPage {
   }
 
   private int startOf(int row) {
+    if (commonLength >= 0) {
+      return row * commonLength;
+    }
     int start = blockStarts[row / BLOCK_ROWS];
     for (int earlier = row - row % BLOCK_ROWS; earlier < row; earlier++) {
       start += lengthOf(earlier);

@@ -49,8 +49,8 @@ final class PackedTimestamps implements PackedPage {
   }
 
   @Override
-  public IntegerView integers(int from) {
-    return seconds.integers(from);
+  public IntegerView undecoded(int from) {
+    return seconds.undecoded(from);
   }
 
   private static TimestampVector combine(LongVector seconds, int[] nanos) {
