@@ -35,7 +35,7 @@ final class DictionaryFilter {
   private final List<Integer> columnIndexes;
   private final RowCondition condition;
 
-  /** The dictionary of each input column, for which {@link #results} is valid. */
+  /** The dictionary of each input column, for which {@link #mayBeTrue} is valid. */
   private FlatVector[] dictionaries = {};
 
   /** For each combination, 0 if the condition is known not to be true, and otherwise 1. */
