@@ -75,4 +75,18 @@ final class CutValuesTest {
         "create external table kept (a int)");
     assertThat(admin.rows("select a from kept")).isEqualTo("[[1]]");
   }
+
+  @Test
+  void aTableThatWasNeverFilledCanOnlyBeDropped() {
+    admin.run("create table unfilled (a int) tblproperties ('nyala.being.filled.by' = 'gone')");
+    for (String sql :
+        List.of(
+            "select count(*) from unfilled",
+            "insert into unfilled values (1)",
+            "truncate table unfilled",
+            "alter table unfilled rename to filled")) {
+      assertThat(admin.error(sql)).as(sql).contains("still being created");
+    }
+    admin.run("drop table unfilled");
+  }
 }

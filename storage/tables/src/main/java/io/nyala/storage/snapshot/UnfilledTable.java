@@ -6,7 +6,7 @@ import io.nyala.spi.error.NyalaException;
 
 /**
  * Marks a table that CREATE TABLE AS, CREATE MATERIALIZED VIEW or IMPORT is still filling. Other
- * statements would take it for an empty table, so they can neither read nor write its rows.
+ * statements would take it for an empty table, so they can neither use its rows nor rename it.
  */
 public final class UnfilledTable {
   /** The table parameter that holds the id of the creating statement. */
@@ -15,7 +15,7 @@ public final class UnfilledTable {
   private UnfilledTable() {}
 
   /** The code of the error makes a statement load the table again, in case the mark is gone. */
-  static void requireFilled(TableSnapshot table) {
+  public static void requireFilled(TableSnapshot table) {
     if (table.parameters().containsKey(PARAMETER)) {
       throw new NyalaException(
           ErrorCode.STALE_SNAPSHOT,

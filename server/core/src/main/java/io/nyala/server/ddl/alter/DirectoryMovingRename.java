@@ -25,6 +25,7 @@ import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.edit.TwoStepRename;
 import io.nyala.storage.metastore.model.MetastoreVersion;
 import io.nyala.storage.service.CatalogEditors;
+import io.nyala.storage.snapshot.UnfilledTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -82,6 +83,7 @@ final class DirectoryMovingRename {
    */
   void rename(StatementContext context, TableName name, TableName target, long lockId) {
     TableSnapshot table = TableChangeCompiler.reloadTable(catalog, name);
+    UnfilledTable.requireFilled(table); // Its statement finds it by name.
     requireOwnStoredDirectory(table);
     if (!table.has(TableCapability.FILES) || !mayMetastoreMove(table, table.location())) {
       tableEditor.rename(name, target, context.user());
