@@ -2,15 +2,13 @@ package io.nyala.server.ingest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nyala.server.ingest.rows.BatchRefusal;
 import io.nyala.spi.security.Sha256;
 import io.nyala.storage.marks.WriteMarks;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -18,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.eclipse.jetty.http.HttpStatus;
 
 /**
  * The idempotency keys that one table remembers. A client sends such a key with a batch of rows, so
@@ -27,7 +24,7 @@ import org.eclipse.jetty.http.HttpStatus;
  * the rows. The name and the value are:
  *
  * <pre>
- * ingest/(digest of the user)/(digest of the key) = (sequence number) (digest of the body) (rows) (second)
+ * ingest/(digest of the user)/(digest of the key) = (sequence number) (digest of the body) (rows)
  * </pre>
  *
  * <p>The marks hold digests instead of the user name, key and body, because readers of an Iceberg
@@ -40,9 +37,6 @@ final class IdempotencyKeys {
    */
   static final int MAX_KEYS_PER_TABLE = 4_000;
 
-  /** A key is evicted for the keys of other users only after this time. */
-  private static final Duration MIN_LIFETIME = Duration.ofHours(1);
-
   private static final String PREFIX = "ingest/";
   private static final int DIGEST_BYTES = 15;
 
@@ -52,13 +46,12 @@ final class IdempotencyKeys {
    * @param name the name of the mark
    * @param sequence orders the table's keys by age; a newer key has a higher number
    * @param rows the number of rows in the batch
-   * @param second when the key was stored, since 1970; 0 for a key of release 0.3.0
    */
-  record Entry(String name, long sequence, String bodyDigest, long rows, long second) {
+  record Entry(String name, long sequence, String bodyDigest, long rows) {
 
     /** Returns the text that is stored as the value of the mark. */
     private String value() {
-      return sequence + " " + bodyDigest + " " + rows + (second == 0 ? "" : " " + second);
+      return sequence + " " + bodyDigest + " " + rows;
     }
 
     private String userPrefix() {
@@ -83,12 +76,7 @@ final class IdempotencyKeys {
 
   private static Entry parse(String name, String value) {
     String[] parts = value.split(" ", -1);
-    return new Entry(
-        name,
-        Long.parseLong(parts[0]),
-        parts[1],
-        Long.parseLong(parts[2]),
-        parts.length > 3 ? Long.parseLong(parts[3]) : 0);
+    return new Entry(name, Long.parseLong(parts[0]), parts[1], Long.parseLong(parts[2]));
   }
 
   private static String digest(String text) {
@@ -116,16 +104,12 @@ final class IdempotencyKeys {
    * Returns the changes to the table's marks that store a new key. If there are too many keys, the
    * changes also evict the oldest keys. Evictions should be rare, because two concurrent batches
    * conflict if they evict the same key. Eviction therefore begins only at 10% above a limit, and
-   * then removes many keys at once. If the table as a whole has too many keys, old keys are evicted
-   * from the user who has the most.
-   *
-   * @throws BatchRefusal 503 if the table is full of keys that are too young to be evicted
+   * then removes many keys at once. If the table as a whole has too many keys, keys are evicted
+   * from the user who has the most, so other users cannot take a user below an equal share.
    */
-  WriteMarks changesToAddKey(
-      String key, String bodyDigest, long rows, int keysPerUser, Instant now) {
+  WriteMarks changesToAddKey(String key, String bodyDigest, long rows, int keysPerUser) {
     long sequence = entries.isEmpty() ? 1 : entries.get(entries.size() - 1).sequence() + 1;
-    Entry added =
-        new Entry(userPrefix + digest(key), sequence, bodyDigest, rows, now.getEpochSecond());
+    Entry added = new Entry(userPrefix + digest(key), sequence, bodyDigest, rows);
     Map<String, Deque<Entry>> entriesByUser = new TreeMap<>();
     Stream.concat(entries.stream(), Stream.of(added))
         .forEach(entry ->
@@ -138,20 +122,11 @@ final class IdempotencyKeys {
       evicted.add(ownEntries.remove());
     }
     ownEntries.removeLast(); // the new key is never evicted
-    long oldestKept = now.minus(MIN_LIFETIME).getEpochSecond();
     for (int excess = countToEvict(entries.size() + 1 - evicted.size(), MAX_KEYS_PER_TABLE);
         excess > 0;
         excess--) {
-      entriesByUser.values().stream()
-          .filter(keys -> !keys.isEmpty() && keys.element().second() < oldestKept)
-          .max(Comparator.comparingInt(Deque::size))
-          .ifPresent(keys -> evicted.add(keys.remove()));
-    }
-    if (countToEvict(entries.size() + 1 - evicted.size(), MAX_KEYS_PER_TABLE) > 0) {
-      throw new BatchRefusal(
-          HttpStatus.SERVICE_UNAVAILABLE_503,
-          "The table cannot remember more idempotency keys of the last hour. Send the batch again"
-              + " later, and send fewer and larger batches");
+      evicted.add(
+          Collections.max(entriesByUser.values(), Comparator.comparingInt(Deque::size)).remove());
     }
     List<WriteMarks.Change> changes = new ArrayList<>();
     changes.add(new WriteMarks.Change(added.name(), Optional.empty(), Optional.of(added.value())));

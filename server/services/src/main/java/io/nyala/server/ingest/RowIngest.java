@@ -224,8 +224,7 @@ public final class RowIngest {
         runInsert(
             checked.insert(),
             session,
-            keys.changesToAddKey(
-                key, checked.digest(), checked.rows(), config.keysPerUser(), clock.instant()));
+            keys.changesToAddKey(key, checked.digest(), checked.rows(), config.keysPerUser()));
         return new Receipt(checked.rows(), false);
       } catch (NyalaException e) {
         if (e.code() != ErrorCode.MARK_CONFLICT || attempt == MAX_ATTEMPTS) {

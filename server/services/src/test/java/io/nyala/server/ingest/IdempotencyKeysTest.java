@@ -1,35 +1,35 @@
 package io.nyala.server.ingest;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.spi.catalog.TableName;
 import io.nyala.storage.marks.WriteMarks;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class IdempotencyKeysTest {
-  private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
-
-  private static WriteMarks addToFullTable(String suffixOfValues, Instant now) {
+  /** Returns the marks of a full table after a batch of ann. User 0 has only 400 keys. */
+  private static Map<String, String> addToFullTable() {
     Map<String, String> marks = new HashMap<>();
     for (int i = 0; i < 4_400; i++) {
-      marks.put("ingest/" + (i % 5) + "/" + i, i + " digest 1" + suffixOfValues);
+      marks.put("ingest/" + (i < 400 ? 0 : 1 + i % 4) + "/" + i, i + " digest 1");
     }
-    return new IdempotencyKeys(marks, "ann").changesToAddKey("key", "digest", 1, 1_000, now);
+    WriteMarks added = new IdempotencyKeys(marks, "ann").changesToAddKey("key", "digest", 1, 1_000);
+    return added.applyTo(new TableName("default", "t"), marks);
   }
 
   @Test
-  void keysOfOtherUsersAreEvictedOnlyAfterAnHour() {
-    String stored = " " + NOW.getEpochSecond();
-    assertThatThrownBy(() -> addToFullTable(stored, NOW.plusSeconds(3_600)))
-        .hasMessageContaining("Send the batch again");
-    assertThat(addToFullTable(stored, NOW.plusSeconds(3_601)).changes()).hasSize(402);
+  void aFullTableForgetsTheOldestKeysOfTheUsersWhoHaveTheMost() {
+    Map<String, String> marks = addToFullTable();
+    assertThat(marks).hasSize(4_000).doesNotContainKey("ingest/1/400").containsKey("ingest/1/804");
+    assertThat(marks.keySet()).filteredOn(name -> name.startsWith("ingest/0/")).hasSize(400);
+    assertThat(new IdempotencyKeys(marks, "ann").find("key")).isPresent();
   }
 
+  /** Release 0.3.0 can evict only a key whose value it would write in the same way. */
   @Test
-  void keysWithoutATimeCountAsOldAndKeepTheirStoredText() {
-    assertThat(addToFullTable("", NOW).changes().toString()).contains("[0 digest 1]");
+  void aValueHasThreeFields() {
+    assertThat(addToFullTable()).containsValue("4400 digest 1");
   }
 }
