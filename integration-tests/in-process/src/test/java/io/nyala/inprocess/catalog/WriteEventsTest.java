@@ -162,15 +162,49 @@ final class WriteEventsTest {
     assertThat(loaded).hasContent("2");
   }
 
+  @Test
+  void aFailedEventBlocksNoRename() {
+    assumeFalse(CatalogServer.IS_REAL);
+    try {
+      failEvents(() -> {
+        throw new IllegalStateException("a broken listener");
+      });
+      writeAndRename("refused");
+      loseEvents();
+      writeAndRename("lost");
+    } finally {
+      catalog.server.metastore().beforeCall("fire_listener_event", () -> {});
+      catalog.server.recover();
+    }
+  }
+
+  private static void writeAndRename(String name) {
+    catalog.run("create table tmp stored as textfile as select 1 id");
+    catalog.run("alter table tmp rename to " + name);
+    catalog.run("create table parts (id int) partitioned by (p int) stored as textfile");
+    catalog.run("alter table parts add partition (p = 1)");
+    catalog.run("insert into parts values (1, 1)");
+    catalog.run("alter table parts partition (p = 1) rename to partition (p = 2)");
+    catalog.run("insert overwrite table parts values (2, 2)");
+    catalog.run("insert overwrite table parts values (3, 2)");
+    catalog.run("drop table parts");
+  }
+
   private static void loseEvents() {
+    failEvents(() -> {
+      throw new AssertionError("closes the connection");
+    });
+  }
+
+  private static void failEvents(Runnable failure) {
     catalog
         .server
         .metastore()
         .beforeCall(
             "fire_listener_event",
             () -> {
-              loseEvents();
-              throw new AssertionError("closes the connection");
+              failEvents(failure);
+              failure.run();
             });
   }
 

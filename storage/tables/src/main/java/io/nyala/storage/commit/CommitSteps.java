@@ -666,13 +666,12 @@ public final class CommitSteps {
     invalidateCaches(record);
   }
 
+  /** Throws only in an outage. A listener that refuses an event may do so for ever. */
   private void sendEvents(CommitRecord record, Predicate<NyalaException> givesUp) {
     try {
       catalog.sendEvents(record);
     } catch (NyalaException e) {
-      if (ServiceFailures.isFailedCall(e)
-          && !ServiceFailures.isUnknownCall(e)
-          && !givesUp.test(e)) {
+      if (ServiceFailures.isFailedCall(e) && !ServiceFailures.isRefusal(e) && !givesUp.test(e)) {
         throw e;
       }
       LOG.warn(

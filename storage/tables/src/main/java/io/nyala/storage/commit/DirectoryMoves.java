@@ -107,7 +107,11 @@ public record DirectoryMoves(
       writes.recovery().endRollbacks(table.name());
     }
     if (!table.location().isEmpty()) {
-      commitLog.requireNoUnfinishedWrite(table.name(), hdfs.qualify(table.location()).toString());
+      String location = hdfs.qualify(table.location()).toString();
+      if (!CatalogOverlay.isActive()) {
+        writes.recovery().finishAppliedWrites(table.name(), location);
+      }
+      commitLog.requireNoUnfinishedWrite(table.name(), location);
     }
   }
 

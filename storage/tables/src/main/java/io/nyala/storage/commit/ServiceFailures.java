@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import javax.security.sasl.SaslException;
 import org.apache.hadoop.ipc.RemoteException;
 import org.apache.hadoop.security.AccessControlException;
-import org.apache.thrift.TApplicationException;
 import org.apache.thrift.TException;
 import org.apache.thrift.transport.TTransportException;
 
@@ -57,14 +56,6 @@ public final class ServiceFailures {
     return failure.code() == ErrorCode.FILE_SYSTEM_QUOTA
         || failure.getCause() instanceof NoSuchFileException
         || failure.getCause() instanceof ConcurrentModificationException;
-  }
-
-  /** Returns whether the metastore does not implement a call. */
-  static boolean isUnknownCall(NyalaException failure) {
-    return causes(failure)
-        .anyMatch(cause ->
-            cause instanceof TApplicationException answer
-                && answer.getType() == TApplicationException.UNKNOWN_METHOD);
   }
 
   /** Returns whether HDFS has denied a permission to a user or to the service. */

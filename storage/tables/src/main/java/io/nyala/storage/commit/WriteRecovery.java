@@ -224,6 +224,32 @@ final class WriteRecovery {
   }
 
   /**
+   * Finishes the applied writes to a table that is about to be moved. Events that fail once more
+   * are given up, because they could not name the table's files after the move.
+   */
+  void finishAppliedWrites(TableName table, String location) {
+    for (CommitLog.Entry entry : commitLog.unfinishedEntries(NeededWrites.NONE)) {
+      CommitRecord record = entry.record();
+      if (entry.state() == CommitState.APPLIED
+          && record.affects(table, location)
+          && !isRunning(record)) {
+        try {
+          steps.rollForward(
+              record,
+              CommitState.APPLIED,
+              serverLog(record),
+              () -> storeStatistics(record, failure -> hasLasted(record, failure)),
+              _ -> true);
+          refusals.forget(writeKey(record));
+          locks.release(record.lockId());
+        } catch (NyalaException e) {
+          LOG.warn("Cannot clean up after query {} yet: {}", record.queryId(), e.getMessage());
+        }
+      }
+    }
+  }
+
+  /**
    * Recovers an interrupted write from its commit log entry, by completing it or rolling it back.
    * Returns false if the write cannot be recovered yet.
    */

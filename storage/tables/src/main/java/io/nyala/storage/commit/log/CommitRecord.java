@@ -159,9 +159,8 @@ public record CommitRecord(
     private TableChange withPartitionsMarkedNew(List<String> names) {
       List<PartitionChange> marked =
           partitions.stream()
-              .map(
-                  partition ->
-                      names.contains(partition.name()) ? partition.asNewPartition() : partition)
+              .map(partition ->
+                  names.contains(partition.name()) ? partition.asNewPartition() : partition)
               .toList();
       return new TableChange(table, stagingLocation, moves, deletes, marked);
     }
@@ -184,16 +183,14 @@ public record CommitRecord(
   }
 
   /** Returns whether this write changes a table, or files at or below a location. */
-  boolean affects(TableName table, String location) {
+  public boolean affects(TableName table, String location) {
     return tables.stream()
-        .anyMatch(
-            change ->
-                change.table().equals(table)
-                    || DirectoryMove.isAtOrBelow(change.stagingLocation(), location)
-                    || change.partitions().stream()
-                        .anyMatch(
-                            partition ->
-                                DirectoryMove.isAtOrBelow(partition.location(), location)));
+        .anyMatch(change ->
+            change.table().equals(table)
+                || DirectoryMove.isAtOrBelow(change.stagingLocation(), location)
+                || change.partitions().stream()
+                    .anyMatch(
+                        partition -> DirectoryMove.isAtOrBelow(partition.location(), location)));
   }
 
   /** Returns the names of all targets, for messages. */
