@@ -128,6 +128,25 @@ final class RemoteDatabasesTest {
   }
 
   @Test
+  void aConnectorOrItsDatabaseCanAskForCasts() throws Exception {
+    lab.execute(
+        "CREATE SCHEMA fine",
+        "CREATE TABLE fine.t (id int, n numeric)",
+        "INSERT INTO fine.t VALUES (1, 1e-20), (2, 0.0000123456789012345::float8::numeric)");
+    lab.run(connector("casting", lab.url, ""));
+    lab.run(remote("fine", "casting", "fine"));
+    assertThat(lab.run("select n from fine.t where id = 2")).isEqualTo("[[0.000012345678901235]]");
+    String tiny = "select double(n) from fine.t where id = 1";
+    assertThat(error(tiny)).contains("Its inferred type");
+    lab.run("alter connector casting set dcproperties ('nyala.inferred.types'='false')");
+    assertThat(lab.run(tiny)).isEqualTo("[[0.0]]");
+    lab.run("alter database fine set dbproperties ('nyala.inferred.types'='true')");
+    assertThat(error(tiny)).contains("Its inferred type");
+    lab.run("drop database fine cascade");
+    lab.run("drop connector casting");
+  }
+
+  @Test
   void definitionsCannotBeChangedInARemoteDatabase() {
     lab.run("create table local_table (a int)");
     for (String statement :

@@ -129,6 +129,10 @@ public final class ConnectorTables implements RemoteDatabases.TableSource {
       boolean needsQuotes = !PLAIN_NAME.matcher(name).matches() && !name.startsWith("\"");
       properties.put(JdbcProperties.SCHEMA, needsQuotes ? quote(name) : name);
     }
+    String inferred = connector.properties().getOrDefault(JdbcProperties.INFERRED_TYPES, "true");
+    properties.put(
+        JdbcProperties.INFERRED_TYPES,
+        database.parameters().getOrDefault(JdbcProperties.INFERRED_TYPES, inferred));
     properties.put(RemoteDatabases.CONNECTOR_PARAMETER, connector.name());
     properties.put(
         RemoteDatabases.DATABASE_OWNER_PARAMETER,
@@ -168,7 +172,6 @@ public final class ConnectorTables implements RemoteDatabases.TableSource {
                 new RemoteTable(
                     RemoteTableKind.JDBC, name, schema.owner(), List.of(), parameters))));
     parameters.put(RemoteTableKind.HANDLER_PARAMETER, RemoteTableKind.JDBC.handlerClass());
-    parameters.put(JdbcProperties.INFERRED_TYPES, "true");
     parameters.put("EXTERNAL", "TRUE");
     return MetastoreObjects.table(
         name, schema.owner(), TableKind.EXTERNAL_TABLE, descriptor, new ArrayList<>(), parameters);

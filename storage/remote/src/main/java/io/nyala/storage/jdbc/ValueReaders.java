@@ -42,8 +42,8 @@ final class ValueReaders {
         throws SQLException;
   }
 
-  /** PostgreSQL gives a quotient at least this number of significant digits. */
-  private static final int DIGITS_OF_QUOTIENT = 16;
+  /** PostgreSQL gives a converted double 15 significant digits, and a quotient at least 16. */
+  private static final int DIGITS_OF_QUOTIENT = 15;
 
   /** The significant digits that a rounded quotient must keep. */
   private static final int KEPT_DIGITS_OF_QUOTIENT = 6;
