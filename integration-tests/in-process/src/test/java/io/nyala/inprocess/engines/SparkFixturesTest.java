@@ -391,6 +391,65 @@ final class SparkFixturesTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"orc", "parquet", "avro"})
+  void aLongTextInAHiddenRowOrUnreadFieldCausesNoError(String format) {
+    String table = "hidden_" + format;
+    String columns =
+        "(id int, v %1$s, c %2$s, s struct<a:%1$s, b:%1$s>, m map<%1$s, %1$s>) stored as " + format;
+    lab.run("create table of_" + table + columns.formatted("string", "string"));
+    lab.run(
+        """
+        insert into of_%s select id, v, concat(v, ' '), named_struct('a', 'a', 'b', 'long'), map('k', 'v')
+        from (select stack(4, 1, 'ab', 2, 'long', 3, 'ab', 4, string(null)) as (id, v)) t\
+        """
+            .formatted(table));
+    lab.run(
+        "create external table %s %s location 'file:%s'"
+            .formatted(
+                table,
+                columns.formatted("varchar(2)", "char(2)"),
+                lab.server.location("of_" + table)));
+    lab.server.alter(
+        table, Map.of("spark.sql.sources.provider", format, "nyala.scan.long.texts", "true"));
+    assertThat(lab.rows("select s.a, size(m), map_values(m)[0] from " + table + " where id = 1"))
+        .isEqualTo("[[a, 1, v]]");
+    assertThat(lab.rows("select m['k'] from " + table + " where id = 1")).isEqualTo("[[v]]");
+    assertThat(lab.admin.ask("select v from " + table).error()).contains("longer than varchar(2)");
+    TestAccessControl policies = new TestAccessControl();
+    Map.of("ann", "id <> 2", "bob", "v is null or v like 'a%'", "eve", "id < 3")
+        .forEach((user, filter) ->
+            policies
+                .allow(user, "default/of_" + table)
+                .allow(user, "default/" + table)
+                .rowFilter(user, "default." + table, filter));
+    String query = "select v, length(c) from " + table + " order by id limit 3";
+    for (String user : List.of("ann", "bob")) {
+      StatementOutcome outcome = lab.server.client(user, policies).ask(query);
+      assertThat(outcome.text()).as(outcome.error()).isEqualTo("[[ab, 2], [ab, 2], [null, null]]");
+    }
+    for (String column : List.of("v", "c")) {
+      assertThat(
+              lab.server.client("eve", policies).ask("select " + column + " from " + table).error())
+          .contains("Column " + column, "longer than");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"orc", "parquet"})
+  void aConditionOnAVarcharSkipsFiles(String format) {
+    String table = "skipping_" + format;
+    lab.run("create table of_%s (v string) stored as %s".formatted(table, format));
+    lab.run("insert into of_" + table + " values ('a'), ('b')");
+    lab.run("insert into of_" + table + " values ('long')");
+    lab.run(
+        "create external table %s (v varchar(3)) stored as %s location 'file:%s'"
+            .formatted(table, format, lab.server.location("of_" + table)));
+    lab.server.alter(table, Map.of("spark.sql.sources.provider", format));
+    // The query would fail if it read the second file.
+    assertThat(lab.rows("select v from " + table + " where v = 'a'")).isEqualTo("[[a]]");
+  }
+
   @Test
   void aCsvFieldThatItsTypeWouldCutFails() throws IOException {
     Path file = lab.server.location("csv_chars").resolve("long.csv");
@@ -401,6 +460,10 @@ final class SparkFixturesTest {
         assertThat(lab.rows("select length(c) from csv_chars where n = 2")).isEqualTo("[[2]]");
         assertThat(lab.admin.ask("select v from csv_chars").error())
             .contains("longer than varchar(3)");
+        TestAccessControl policies = new TestAccessControl();
+        policies.allow("ann", "default/csv_chars").rowFilter("ann", "default.csv_chars", "n <> 2");
+        assertThat(lab.server.client("ann", policies).ask("select v from csv_chars").error())
+            .isEmpty();
       } finally {
         Files.delete(file);
         lab.run("refresh csv_chars");

@@ -87,6 +87,7 @@ public final class SubtreeIds {
       key.add(scan.table().snapshotId());
       key.add(scan.table().parameters().getOrDefault(ScanSpec.ZONE_PARAMETER, ""));
       key.add(scan.table().parameters().getOrDefault(ScanSpec.IMPALA_PARAMETER, ""));
+      key.add(scan.table().parameters().getOrDefault(ScanSpec.LONG_TEXTS_PARAMETER, ""));
       key.add(scan.columnPositions());
       key.add(scan.nestedPartsToRead());
       key.add(scan.conditions());

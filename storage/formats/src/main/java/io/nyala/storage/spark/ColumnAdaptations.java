@@ -16,9 +16,12 @@ import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.spi.vector.LazyVector;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
+import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.format.FileField;
 import io.nyala.storage.format.FileScanChooser;
+import io.nyala.storage.format.TextTruncation;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -31,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the columns of one Parquet, ORC or Avro file into the values that Spark shows:
@@ -42,7 +46,8 @@ import java.util.function.Supplier;
  *   <li>Spark does not cut CHAR and VARCHAR, so they are read as STRING, and a longer text fails.
  * </ul>
  *
- * <p>Conditions on such columns are kept from the file's reader, which sees other values.
+ * <p>Conditions on such columns are kept from the file's reader, which sees other values. A
+ * top-level VARCHAR is only checked, so it keeps its conditions and its dictionary.
  */
 final class ColumnAdaptations implements FileScanChooser {
   private static final long MICROS_PER_SECOND = 1_000_000;
@@ -57,6 +62,7 @@ final class ColumnAdaptations implements FileScanChooser {
   // The changes, by position among the stored columns of the scan.
   private final Map<Integer, Literal> constants = new HashMap<>();
   private final Map<Integer, SparkColumn> conversions = new HashMap<>();
+  private final Map<Integer, NestedColumnSelection> readParts = new HashMap<>();
 
   ColumnAdaptations(ScanSpec scan, boolean isOrc, ZoneId zone) {
     this.scan = scan;
@@ -97,6 +103,16 @@ final class ColumnAdaptations implements FileScanChooser {
     return candidates.isEmpty();
   }
 
+  /** Returns whether an output column may have other values than the file's reader sees. */
+  boolean mayChange(int output) {
+    SparkColumn column = candidates.get(scan.outputColumns().get(output).name());
+    return column != null && (column.existenceDefault().isPresent() || !isOnlyChecked(column));
+  }
+
+  private static boolean isOnlyChecked(SparkColumn column) {
+    return column.type().type().kind() == TypeKind.VARCHAR;
+  }
+
   boolean shiftsInstants() {
     return !isOrc && !zone.equals(ZoneOffset.UTC);
   }
@@ -123,13 +139,14 @@ final class ColumnAdaptations implements FileScanChooser {
         changedOutputs.add(i);
       } else if (isConverted(column.type()) || hasLength(read.type())) {
         conversions.put(position, column);
-        changedOutputs.add(i);
+        readParts.put(position, read.parts());
+        if (!isOnlyChecked(column)) {
+          changedOutputs.add(i);
+        }
         DataType stored = storedType(column.type());
         fileColumns.set(read.ordinal(), new Column(read.name(), stored, ""));
         outputs.set(
-            i,
-            new ScanColumn(
-                read.name(), stored, read.origin(), read.ordinal(), NestedColumnSelection.WHOLE));
+            i, new ScanColumn(read.name(), stored, read.origin(), read.ordinal(), read.parts()));
       }
     }
     return new ScanSpec(
@@ -169,6 +186,10 @@ final class ColumnAdaptations implements FileScanChooser {
       return read;
     }
     SparkType type = column.type();
+    boolean allowsLongTexts = scan.allowsLongTexts(type.type());
+    if (isOnlyChecked(column)) {
+      return allowsLongTexts ? read : checkLazily(column, read, size);
+    }
     return new LazyVector(
         size,
         type.type().physical(),
@@ -176,19 +197,49 @@ final class ColumnAdaptations implements FileScanChooser {
           FlatVectorBuilder converted = new FlatVectorBuilder(type.type(), size);
           VectorView source = VectorView.of(read);
           Conversion conversion =
-              new Conversion(column.name(), new TimestampHolder(), new ByteRange());
+              new Conversion(
+                  column.name(), allowsLongTexts, new TimestampHolder(), new ByteRange());
+          NestedColumnSelection parts = readParts.get(position);
           for (int row = 0; row < size; row++) {
-            convert(type, source, row, converted, row, conversion);
+            convert(type, parts, source, row, converted, row, conversion);
           }
           return converted.build();
         });
   }
 
-  /** The name of the column that is converted, and reusable holders of its values. */
-  private record Conversion(String column, TimestampHolder time, ByteRange text) {}
+  private static Vector checkLazily(SparkColumn column, Vector read, int size) {
+    VectorBatch batch = new VectorBatch(size, new Vector[] {read});
+    return new LazyVector(
+        size,
+        read.kind(),
+        () -> check(column, batch),
+        (rows, count) ->
+            check(column, Selection.selectRowsWithPartialDecoding(batch, rows, count)));
+  }
 
+  /** Returns the batch's only column, decoded. Ignores the dictionary entries that no row uses. */
+  private static Vector check(SparkColumn column, VectorBatch batch) {
+    Vector texts = Selection.loadAllColumns(batch).column(0);
+    VectorView view = VectorView.of(texts);
+    ByteRange text = new ByteRange();
+    DataType type = column.type().type();
+    for (int row = 0; row < batch.size(); row++) {
+      if (!view.isNull(row)) {
+        view.read(row, text);
+        var _ = SparkValues.uncutLength(column.name(), type, text.data, text.start, text.length);
+      }
+    }
+    return texts;
+  }
+
+  /** The name of the column that is converted, and reusable holders of its values. */
+  private record Conversion(
+      String column, boolean allowsLongTexts, TimestampHolder time, ByteRange text) {}
+
+  /** Parts that the scan does not need become NULL, because Avro's reader returns them too. */
   private void convert(
       SparkType type,
+      @Nullable NestedColumnSelection parts,
       VectorView source,
       int from,
       FlatVectorBuilder target,
@@ -196,12 +247,18 @@ final class ColumnAdaptations implements FileScanChooser {
       Conversion conversion) {
     TimestampHolder time = conversion.time();
     List<SparkType> children = type.children();
-    if (source.isNull(from)) {
+    if (parts == null || source.isNull(from)) {
       target.setNull(to);
     } else if (type.type() instanceof DataType.StructType) {
       for (int i = 0; i < children.size(); i++) {
         convert(
-            children.get(i), source.child(i), source.index(from), target.child(i), to, conversion);
+            children.get(i),
+            parts.child(i),
+            source.child(i),
+            source.index(from),
+            target.child(i),
+            to,
+            conversion);
       }
     } else if (!children.isEmpty()) {
       target.begin(to);
@@ -210,6 +267,7 @@ final class ColumnAdaptations implements FileScanChooser {
         for (int k = 0; k < source.length(from); k++) {
           convert(
               children.get(i),
+              parts.child(i),
               source.child(i),
               source.start(from) + k,
               child,
@@ -233,8 +291,11 @@ final class ColumnAdaptations implements FileScanChooser {
       ByteRange text = conversion.text();
       source.read(from, text);
       int length =
-          SparkValues.uncutLength(
-              conversion.column(), type.type(), text.data, text.start, text.length);
+          conversion.allowsLongTexts()
+              ? TextTruncation.truncatedLength(
+                  text.data, text.start, text.length, text.length, true)
+              : SparkValues.uncutLength(
+                  conversion.column(), type.type(), text.data, text.start, text.length);
       target.setBytes(to, text.data, text.start, length);
     } else {
       target.copy(to, source, from);

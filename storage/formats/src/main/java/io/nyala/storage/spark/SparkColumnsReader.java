@@ -22,4 +22,14 @@ record SparkColumnsReader(FileReader reader, ColumnAdaptations adaptations)
     }
     return new VectorBatch(batch.size(), columns);
   }
+
+  @Override
+  public boolean isDivisible() {
+    return reader.isDivisible();
+  }
+
+  @Override
+  public FileReader divide() {
+    return new SparkColumnsReader(reader.divide(), adaptations);
+  }
 }

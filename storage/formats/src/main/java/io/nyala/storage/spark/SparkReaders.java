@@ -158,6 +158,9 @@ public final class SparkReaders {
     if (adaptations.isEmpty()) {
       return files.open(fields -> byName, context);
     }
+    if (context.bound().filter(bound -> adaptations.mayChange(bound.column())).isEmpty()) {
+      return new SparkColumnsReader(files.open(adaptations, context), adaptations);
+    }
     // The bound of a top-N refers to the adapted values.
     SourceContext unbounded =
         new SourceContext(

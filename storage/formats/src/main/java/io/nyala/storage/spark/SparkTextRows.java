@@ -31,6 +31,7 @@ final class SparkTextRows {
   /** The value of each field in records that lack it. */
   final @Nullable Object[] defaults;
 
+  private final ScanSpec scan;
   private final SparkOptions.Mode mode;
   private final int batchSize;
   private final List<DataType> outputTypes;
@@ -43,6 +44,7 @@ final class SparkTextRows {
   private int size;
 
   SparkTextRows(ScanSpec scan, SparkTextOptions dialect, int batchSize) {
+    this.scan = scan;
     this.mode = dialect.mode();
     this.batchSize = batchSize;
     List<ScanColumn> read = scan.outputColumns().stream().filter(ScanColumn::isStored).toList();
@@ -109,7 +111,10 @@ final class SparkTextRows {
   /** Checks the length of a value that the scan reads, and returns the value. */
   @Nullable Object requireUncut(int field, @Nullable Object value) {
     SparkColumn column = fields.get(field);
-    return SparkValues.requireUncut(column.name(), column.type().type(), value);
+    DataType type = column.type().type();
+    return scan.allowsLongTexts(type)
+        ? value
+        : SparkValues.requireUncut(column.name(), type, value);
   }
 
   private void set(int output, int row, @Nullable Object value) {

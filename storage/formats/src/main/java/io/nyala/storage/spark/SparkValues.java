@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.ByteString;
+import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.format.TextTruncation;
@@ -93,8 +94,7 @@ final class SparkValues {
       if (data[start + i] != ' ' || type.kind() != TypeKind.CHAR) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
-            "Column %s of a table of Spark has a text that is longer than %s. Declare the column as STRING in Spark"
-                .formatted(column, type.hiveName()));
+            ScanSpec.LONG_TEXT.formatted("Column " + column, type.hiveName()));
       }
     }
     return kept;

@@ -76,8 +76,11 @@ public final class SecureScanBuilder {
         new ImpalaReading(
             analysisContext, table, firstPassUse.map(TableUse::referencedColumns).orElse(Set.of()));
     impala.check();
+    SparkTextLengths lengths =
+        new SparkTextLengths(analysisContext, table, policy.rowFilter().isPresent());
     TableSnapshot scanned =
-        PolicyTimeZone.forScan(analysisContext, impala.forScan(readByPolicy), readByPolicy);
+        lengths.forScan(
+            PolicyTimeZone.forScan(analysisContext, impala.forScan(readByPolicy), readByPolicy));
     RawTableScan scan = RawTableScan.create(analysisContext.cluster(), scanned, positions);
     TableUse policyReads = TableUse.forPolicyReads(table.name());
     List<Field> stored =
@@ -108,7 +111,8 @@ public final class SecureScanBuilder {
     RelNode checked =
         impala.refusingDoubtfulNulls(
             impala.withNullKeys(secureScan), Sets.difference(readByPolicy, maskedColumns));
-    return new AnalyzedQuery(checked, outputFields(table, scannable, output));
+    return new AnalyzedQuery(
+        lengths.refusingLongTexts(checked), outputFields(table, scannable, output));
   }
 
   /**
