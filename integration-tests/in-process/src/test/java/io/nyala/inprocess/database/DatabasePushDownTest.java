@@ -87,6 +87,16 @@ class DatabasePushDownTest {
           "SELECT sum((SELECT count(*) FROM zero WHERE n < c.v)) FROM changing c WHERE id > 15";
       assertThat(lab.run(query)).isEqualTo("[[5]]");
       assertThat(lab.run("EXPLAIN " + query)).containsPattern("WHERE [^\\]]*> ");
+      lab.execute(
+          "CREATE TABLE facts AS SELECT CAST(X AS int) k, CAST(X AS int) v FROM SYSTEM_RANGE(1, 20)");
+      lab.define("facts", "(k int, v int)");
+      String outer = "SELECT sum((SELECT count(*) FROM zero WHERE n < o.s)) FROM (%s) o";
+      String grouped = outer.formatted("SELECT k, sum(v) s FROM facts GROUP BY k");
+      String joined = outer.formatted("SELECT a.v + b.v s FROM facts a JOIN facts b ON a.k = b.v");
+      assertThat(lab.run(grouped)).isEqualTo("[[20]]");
+      assertThat(lab.run(joined)).isEqualTo("[[20]]");
+      assertThat(lab.run("EXPLAIN " + grouped)).contains(" GROUP BY ");
+      assertThat(lab.run("EXPLAIN " + joined)).contains(" JOIN ");
     } finally {
       h2.stop();
     }

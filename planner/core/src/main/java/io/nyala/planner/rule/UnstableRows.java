@@ -49,6 +49,16 @@ public final class UnstableRows {
                 : call instanceof RexOver || !call.getOperator().isDeterministic());
   }
 
+  /** Returns whether all leaves of the tree are scans of remote or system tables. */
+  public static boolean readsOnlyRemoteTables(RelNode rel) {
+    if (rel instanceof SecureScan scan) {
+      return readsOnlyRemoteTables(scan.innerTree());
+    }
+    return rel.getInputs().isEmpty()
+        ? rel instanceof RawTableScan && isUnstable(rel)
+        : rel.getInputs().stream().allMatch(UnstableRows::readsOnlyRemoteTables);
+  }
+
   private static boolean canDependOnOrder(AggregateCall call) {
     if (call.getAggregation() instanceof SingleValueAggregate) {
       return false;

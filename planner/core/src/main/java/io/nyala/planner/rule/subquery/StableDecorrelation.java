@@ -43,6 +43,9 @@ import org.apache.calcite.sql.SqlOperator;
  * copied. That node also stops Calcite from pushing a filter through a projection, which would copy
  * the projection's nondeterministic calls.
  *
+ * <p>Each uncorrelated node that reads only remote tables is marked too. The marks below a copied
+ * mark do not count as copied, so only the highest one stays, and its input can be pushed down.
+ *
  * <p>A correlated node cannot be marked in advance, because the decorrelator must rewrite it. Its
  * copies are found afterwards.
  */
@@ -92,10 +95,8 @@ final class StableDecorrelation {
     RelNode marked = BottomUpRewriter.rewrite(rel, this::markIfUnstable);
     boolean hasUnmarkedOuterRows =
         computedNodes(marked).stream()
-            .anyMatch(
-                node ->
-                    node instanceof Correlate correlate
-                        && containsUnmarkedNode(correlate.getLeft()));
+            .anyMatch(node ->
+                node instanceof Correlate correlate && containsUnmarkedNode(correlate.getLeft()));
     if (!hasUnmarkedOuterRows) {
       return removeUncopiedMarks(decorrelator.apply(marked));
     }
@@ -103,23 +104,27 @@ final class StableDecorrelation {
     RelNode isolated = isolateProjections(marked, false);
     RelNode result = markCopies(decorrelator.apply(isolated), new IdentityHashMap<>());
     countNodesByCall(result)
-        .forEach(
-            (operator, count) -> {
-              if (count > writtenCalls.getOrDefault(operator, count)) {
-                throw new NyalaException(
-                    ErrorCode.NOT_SUPPORTED,
-                    "A correlated subquery over rows that depend on both another correlated query and"
-                        + " the nondeterministic function "
-                        + operator.getName()
-                        + " is not supported in this form. Store the function's results in a"
-                        + " temporary table first");
-              }
-            });
+        .forEach((operator, count) -> {
+          if (count > writtenCalls.getOrDefault(operator, count)) {
+            throw new NyalaException(
+                ErrorCode.NOT_SUPPORTED,
+                "A correlated subquery over rows that depend on both another correlated query and"
+                    + " the nondeterministic function "
+                    + operator.getName()
+                    + " is not supported in this form. Store the function's results in a"
+                    + " temporary table first");
+          }
+        });
     return removeUncopiedMarks(result);
   }
 
   private RelNode markIfUnstable(RelNode rel) {
-    if (!UnstableRows.isUnstable(rel) || SubquerySearch.in(rel).hasCorrelation()) {
+    boolean needsMark =
+        UnstableRows.isUnstable(rel)
+            ? !SubquerySearch.in(rel).hasCorrelation()
+            : UnstableRows.readsOnlyRemoteTables(rel)
+                && !SubquerySearch.in(rel).hasSubqueryOrCorrelation();
+    if (!needsMark) {
       return rel;
     }
     SharedRows shared = new SharedRows(rel);
