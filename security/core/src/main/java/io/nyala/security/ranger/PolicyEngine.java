@@ -18,6 +18,7 @@ import io.nyala.security.ranger.policy.RestrictionPatterns;
 import io.nyala.security.ranger.policy.SystemDatabasePolicies;
 import io.nyala.security.ranger.policy.TagMatch;
 import io.nyala.security.ranger.policy.ZoneRestrictions;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject;
@@ -73,6 +74,7 @@ final class PolicyEngine {
   private final ExpectedColumns expectedColumns;
   private final Map<Boolean, GroupRestrictions> groupRestrictions = new ConcurrentHashMap<>();
   private final Map<RangerPolicy, RangerPolicyEvaluator> evaluators = new ConcurrentHashMap<>();
+  private final Map<TableName, Set<String>> tableTags = new ConcurrentHashMap<>();
   private final RangerBasePlugin rangerEngine;
   private final RangerSecurityZoneMatcher zones;
 
@@ -400,6 +402,18 @@ final class PolicyEngine {
             Map.of(
                 "database", column.database(), "table", column.table(), "column", column.column()),
             storedTags);
+  }
+
+  /** Returns the downloaded tags of a table, of its database and of its columns. */
+  Set<String> tagsWithin(TableName table) {
+    ServiceTags tags = policySet.tags();
+    if (tableTags.size() > 10_000) {
+      tableTags.clear();
+    }
+    Map<String, String> names = Map.of("database", table.database(), "table", table.table());
+    return tags == null
+        ? Set.of()
+        : tableTags.computeIfAbsent(table, key -> TagMatch.tagsOfRelatedResources(names, tags));
   }
 
   /** Returns the security zone that contains the whole object, or an empty string. */

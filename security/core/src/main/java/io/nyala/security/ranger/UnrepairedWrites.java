@@ -52,12 +52,15 @@ record UnrepairedWrites(Set<PendingWrite> writes, List<LostRestriction> losses) 
       PolicyEngine engine,
       SecurableObject object,
       Predicate<Map<String, RangerPolicyResource>> isInScope) {
+    if (losses.isEmpty()) {
+      return false;
+    }
+    Map<String, String> names =
+        PolicyEngine.toRangerResource(object).entrySet().stream()
+            .collect(Collectors.toMap(Map.Entry::getKey, level -> level.getValue().toString()));
     for (LostRestriction loss : losses) {
-      if (loss.resources().stream().anyMatch(isInScope)
-          && loss.concerns(
-              PolicyEngine.toRangerResource(object).entrySet().stream()
-                  .collect(
-                      Collectors.toMap(Map.Entry::getKey, level -> level.getValue().toString())))
+      if (loss.concerns(names)
+          && loss.resources().stream().anyMatch(isInScope)
           && !loss.isRestoredIn(engine.policySet())) {
         return true;
       }
@@ -117,7 +120,14 @@ record UnrepairedWrites(Set<PendingWrite> writes, List<LostRestriction> losses) 
             .noneMatch(pathOf(url.toString())::startsWith)) {
       return false;
     }
-    return scopeOf(engine, levels).covers(object);
+    GroupRestrictions scope = scopeOf(engine, levels);
+    // The cached tags of a table spare its columns a pass over all tagged resources.
+    if (levels.containsKey("tag")
+        && object instanceof SecurableObject.InTable member
+        && !scope.coversAnyTag(engine.tagsWithin(member.tableName()))) {
+      return false;
+    }
+    return scope.covers(object);
   }
 
   private static String pathOf(String url) {

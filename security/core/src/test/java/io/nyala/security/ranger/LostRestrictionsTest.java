@@ -7,6 +7,7 @@ import io.nyala.security.ranger.client.PolicyWriteJournal;
 import io.nyala.security.ranger.policy.LostRestriction;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicySet;
+import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.ranger.plugin.model.RangerPolicy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -144,5 +146,47 @@ class LostRestrictionsTest {
       served = next;
       assertThat(closedTables(first)).isEmpty();
     }
+  }
+
+  /** Another id or digest would keep the stored losses of a site from ever being restored. */
+  @Test
+  void theStoredFormatAndTheDigestStayTheSame() {
+    String json =
+        """
+        {"id":"dbe150843cdb9c0891db38e6e7d0270dd785724b37ebfce09253c1b632c175fc",\
+        "policyName":"policy 1","zone":"money",\
+        "digest":"b14981fc86cfa6df3163ba74e8ded0f4b766fa0b59ca7d2cfb12b1c62e0b12f8",\
+        "resources":[{"database":{"values":["*"],"isExcludes":false,"isRecursive":false},\
+        "table":{"values":["pay"],"isExcludes":false,"isRecursive":false}}],\
+        "removed":{"resources":[{"database":["fin*"]}],"hasTagPolicies":false},\
+        "remaining":{"resources":[{"database":["fin1"]}],"hasTagPolicies":false}}\
+        """;
+    LostRestriction stored = PolicyJson.read(json, LostRestriction.class);
+    assertThat(LostRestriction.between(inZone(1, "fin*"), inZone(2, "fin1")))
+        .containsExactly(stored);
+    assertThat(stored.isRestoredIn(inZone(2, "fin1"))).isFalse();
+    assertThat(stored.isRestoredIn(inZone(3, "fin*"))).isTrue();
+  }
+
+  @Test
+  void aLostTagPolicyClosesOnlyTheTaggedColumn() {
+    TestPolicies before = new TestPolicies().version(7);
+    RangerPolicy denial = before.tag("fin1/pay/card", "PII");
+    denial.setDenyPolicyItems(
+        new TestPolicies().deny("a/b/c", "ann", "hive:select").last().getDenyPolicyItems());
+    served = before.build();
+    PolicyRefresher refresher = start("first", journal);
+    TestPolicies after = new TestPolicies().version(3);
+    after.tag("fin1/pay/card", "PII");
+    served = after.build();
+    assertThat(closedTables(refresher)).containsExactly("fin1.pay");
+    assertThat(
+            Stream.of(
+                    new ColumnObject("fin1", "pay", "card"),
+                    new ColumnObject("fin1", "pay", "id"),
+                    new ColumnObject("web", "pay", "card"))
+                .map(column ->
+                    refresher.unrepairedWrites().covers(refresher.current().orElseThrow(), column)))
+        .containsExactly(true, false, false);
   }
 }
