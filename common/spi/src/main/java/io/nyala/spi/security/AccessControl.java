@@ -110,6 +110,16 @@ public interface AccessControl {
     return Map.of();
   }
 
+  /**
+   * Returns whether an allowed request on a table or column would also be allowed without some
+   * policies. Writes no audit record. The first call for a table can take as long as a policy
+   * update.
+   */
+  default boolean isAllowedWithout(
+      AccessContext context, AccessRequest request, List<Long> policyIds) {
+    return false;
+  }
+
   /** Returns the ids of the policies that list a database by name, and not through a pattern. */
   default List<Long> policiesNaming(String database) {
     return List.of();

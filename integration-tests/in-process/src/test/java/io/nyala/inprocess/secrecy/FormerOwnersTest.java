@@ -3,8 +3,10 @@ package io.nyala.inprocess.secrecy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.engine.testing.InMemoryRecords;
+import io.nyala.server.system.InformationSchema;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.storage.metastore.edit.TableEditor;
+import io.nyala.storage.metastore.event.IdentifiedTable;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -13,8 +15,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +39,8 @@ final class FormerOwnersTest {
     lab = new SelfServiceLab(directory);
     sweep = lab.driver.seenNames().share(STORE, Clock.systemUTC());
     sweep.run();
+    new InformationSchema(lab.server.storage().catalog().metastore(), lab.driver, Clock.systemUTC())
+        .register();
   }
 
   @AfterAll
@@ -106,6 +114,11 @@ final class FormerOwnersTest {
 
   /** Puts a new table of a user in the place of a table, without a statement on that name. */
   private static void replaceInAnotherEngine(String table, String owner, int id) {
+    replaceInAnotherEngine(lab, table, owner, id);
+  }
+
+  private static void replaceInAnotherEngine(
+      SelfServiceLab lab, String table, String owner, int id) {
     String spare = table + "_" + id;
     lab.run(owner, "create external table sales.%s as select %d id".formatted(spare, id));
     TableName name = new TableName("sales", table);
@@ -146,6 +159,7 @@ final class FormerOwnersTest {
   void aNewGrantOrOwnerOpensATableButADropDoesNotPassTheGrantsOn() {
     createShared("taken");
     lab.run("admin", "alter table sales.taken set owner user eve");
+    replaceInAnotherEngine("taken", "eve", 1);
     assertThat(lab.run("ida", "select * from sales.taken")).isEqualTo("[[1]]");
     replaceInAnotherEngine("taken", "etl", 2);
     assertThat(lab.ask("ida", "select * from sales.taken").error()).contains("former table");
@@ -169,8 +183,11 @@ final class FormerOwnersTest {
         var stored = STORE.read(path).orElseThrow();
         String json = new String(stored.content(), StandardCharsets.UTF_8);
         if (json.contains("older")) {
+          String ids = json.replaceFirst(".*\"policies\":\\[(\\d+)].*", "$1");
           byte[] older =
-              json.replaceFirst(",\"creation\":\"[^\"]*\"", "").getBytes(StandardCharsets.UTF_8);
+              "{\"database\":\"sales\",\"table\":\"older\",\"users\":[\"etl\"],\"policies\":[%s]}"
+                  .formatted(ids)
+                  .getBytes(StandardCharsets.UTF_8);
           assertThat(STORE.replace(path, stored.version(), older)).isTrue();
         }
       }
@@ -233,5 +250,113 @@ final class FormerOwnersTest {
     daily.run();
     assertThat(RECORDS.namesBelow("former-owners")).hasSize(count - 1);
     assertThat(lab.ask("eve", "create table sales.kept (id int)").error()).contains(REFUSAL);
+  }
+
+  private static void grantByPolicy(String tables, String user) {
+    lab.save(
+        "admin",
+        PolicyBindingTest.policy(
+                0,
+                "sales/" + tables + "/*",
+                "policyItems",
+                "{'users':['" + user + "'],'accesses':[{'type':'select'}]}")
+            .replaceFirst("0 sales/[^\"]*", "grant " + tables.hashCode()));
+  }
+
+  @Test
+  void onlyOtherPoliciesOnTheRealNameOpenANewTable() {
+    createShared("orders_daily");
+    grantByPolicy("orders_daily_*", "ida");
+    grantByPolicy("*_daily", "hana");
+    replaceInAnotherEngine("orders_daily", "eve", 2);
+    String query = "select * from sales.orders_daily";
+    assertThat(lab.ask("ida", query).error()).contains("former table");
+    assertThat(lab.run("hana", query)).isEqualTo("[[2]]");
+    grantByPolicy("orders_daily,unused", "ida");
+    assertThat(lab.run("ida", query)).isEqualTo("[[2]]");
+  }
+
+  @Test
+  void theRemedyWorksWithARangerAdmin(@TempDir Path other) throws Exception {
+    try (SelfServiceLab ranger = new SelfServiceLab(other, true)) {
+      var unused =
+          ranger.driver.seenNames().share(new InMemoryRecords().connect(), Clock.systemUTC());
+      String grant = "grant select on table sales.t to user ";
+      String revoke = "revoke select on table sales.t from user ";
+      String query = "select * from sales.t";
+      ranger.run("etl", "create table sales.t as select 1 id", grant + "ida", grant + "hana");
+      replaceInAnotherEngine(ranger, "t", "eve", 2);
+      ranger.run("eve", revoke + "ida", grant + "ida");
+      assertThat(ranger.ask("hana", query).error())
+          .contains("REVOKE all grants on the table first");
+      ranger.run("eve", revoke + "ida", revoke + "hana", grant + "ida", grant + "hana");
+      assertThat(ranger.run("ida", query)).isEqualTo("[[2]]");
+      assertThat(ranger.run("hana", query)).isEqualTo("[[2]]");
+    }
+  }
+
+  @Test
+  void aCreationRecordsTheOwnerOfANameThatWasGrantedBefore() {
+    grantByPolicy("early", "ida");
+    lab.run("etl", "create table sales.early (id int)");
+    replaceInAnotherEngine("early", "eve", 2);
+    assertThat(lab.ask("ida", "select * from sales.early").error()).contains("former table");
+  }
+
+  @Test
+  void theEventOfADropTellsTheOwnerThatAnotherEngineHasSet() {
+    createShared("handed");
+    var catalog = lab.server.storage().catalog().metastore();
+    var first = catalog.cachedTable(new TableName("sales", "handed")).orElseThrow().identified();
+    replaceInAnotherEngine("handed", "eve", 2);
+    var second = catalog.cachedTable(new TableName("sales", "handed")).orElseThrow().identified();
+    assertThat(lab.ask("ida", "select * from sales.handed").error()).contains("former table");
+    lab.driver
+        .seenNames()
+        .onChange(
+            new IdentifiedTable(second.table(), first.createTime(), first.id()), Optional.empty());
+    assertThat(lab.run("ida", "select * from sales.handed")).isEqualTo("[[2]]");
+  }
+
+  @Test
+  void oldGrantsShowNeitherTextNorColumnsOfANewView() {
+    lab.run(
+        "etl",
+        "create view sales.shown as select 1 id",
+        "grant select on table sales.shown to user ida");
+    lab.run("eve", "create view sales.spare as select 'private' id");
+    TableEditor editor = lab.server.storage().editors().tableEditor();
+    editor.rename(new TableName("sales", "shown"), new TableName("sales", "shown_old"), "eve");
+    editor.rename(new TableName("sales", "spare"), new TableName("sales", "shown"), "eve");
+    String text = "select view_definition from information_schema.views where table_name = 'shown'";
+    String columns =
+        "select column_name from information_schema.columns where table_name = 'shown'";
+    assertThat(lab.run("sam", text)).contains("private");
+    assertThat(lab.run("sam", columns)).isEqualTo("[[id]]");
+    assertThat(lab.run("ida", text)).doesNotContain("private");
+    assertThat(lab.run("ida", columns)).isEqualTo("[]");
+  }
+
+  @Test
+  void theFirstPassOverManyGrantsTakesSeveralRuns() {
+    lab.run("etl", "create table sales.zz_last (id int)");
+    grantByPolicy(
+        IntStream.range(0, 250).mapToObj(i -> "absent" + i).collect(Collectors.joining(","))
+            + ",zz_last",
+        "ida");
+    InMemoryRecords empty = new InMemoryRecords();
+    AtomicLong seconds = new AtomicLong();
+    InstantSource slow = () -> Instant.ofEpochSecond(seconds.addAndGet(5));
+    Runnable first = lab.otherSeenNames().share(empty.connect(), slow.withZone(ZoneOffset.UTC));
+    first.run();
+    int count = empty.namesBelow("former-owners").size();
+    first.run();
+    assertThat(empty.namesBelow("former-owners")).hasSizeGreaterThan(count);
+  }
+
+  /** A second instance of the records takes over the events of the shared catalog. */
+  @AfterEach
+  void restoreListener() {
+    lab.server.storage().catalog().metastore().watch().setListener(lab.driver.seenNames());
   }
 }

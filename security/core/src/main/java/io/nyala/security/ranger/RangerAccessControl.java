@@ -73,6 +73,7 @@ public final class RangerAccessControl implements AccessControl {
   private final AuditLog audit;
   private final InstantSource clock;
   private final PolicySubqueryRules subqueryRules;
+  private final ReducedEngines reducedEngines = new ReducedEngines();
 
   RangerAccessControl(
       ActivePolicies policies,
@@ -125,6 +126,19 @@ public final class RangerAccessControl implements AccessControl {
   @Override
   public boolean isAllowed(AccessContext context, AccessRequest request) {
     return decide(context.identity(), request).allowed();
+  }
+
+  @Override
+  public boolean isAllowedWithout(
+      AccessContext context, AccessRequest request, List<Long> policyIds) {
+    Optional<PolicyEngine> engine = policies.current();
+    if (engine.isEmpty() || !(request.object() instanceof SecurableObject.InTable object)) {
+      return false;
+    }
+    PolicyEngine reduced =
+        reducedEngines.get(engine.get().policySet(), object.tableName(), policyIds, clock);
+    return decideRequest(reduced.decisionsFor(context.identity()), reduced.policySet(), request)
+        .allowed();
   }
 
   @Override

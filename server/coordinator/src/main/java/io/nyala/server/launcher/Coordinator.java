@@ -29,6 +29,7 @@ import io.nyala.semantics.builtin.BuiltInFunctions;
 import io.nyala.semantics.function.FunctionDefinition;
 import io.nyala.semantics.function.FunctionRegistry;
 import io.nyala.server.access.CatalogObjects;
+import io.nyala.server.access.ColumnListingAccess;
 import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.access.OwnerAwareAccess;
 import io.nyala.server.access.RemoteTableAccess;
@@ -433,7 +434,7 @@ public final class Coordinator implements AutoCloseable {
     MetadataService metadata =
         new MetadataService(
             new MetastoreListing(storage.catalog().metastore(), storage.editors().constraints()),
-            accessControl,
+            new ColumnListingAccess(accessControl, statements.seenNames()),
             functions.functions().stream().map(FunctionDefinition::name).sorted().toList());
     KerberosLogin httpLogin =
         closeOnShutdown(

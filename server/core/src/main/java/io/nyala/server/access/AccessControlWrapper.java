@@ -130,4 +130,10 @@ public interface AccessControlWrapper extends AccessControl {
   default Map<TableName, List<Long>> grantedTables() {
     return delegate().grantedTables();
   }
+
+  @Override
+  default boolean isAllowedWithout(
+      AccessContext context, AccessRequest request, List<Long> policyIds) {
+    return delegate().isAllowedWithout(context, request, policyIds);
+  }
 }

@@ -70,6 +70,11 @@ final class FormerOwners {
       List<String> users,
       List<Long> policies,
       @Nullable String creation) {
+    FormerObject withUser(String user) {
+      List<String> all = Stream.concat(users.stream(), Stream.of(user)).toList();
+      return new FormerObject(database, table, all, policies, creation);
+    }
+
     SecurableObject object() {
       return table.isEmpty() ? new DatabaseObject(database) : new TableObject(database, table);
     }
@@ -107,6 +112,10 @@ final class FormerOwners {
   /** Returns the ids of the policies that grant each table by its name. */
   Map<TableName, List<Long>> grantedTables() {
     return grantsByVersion.get(policies.policyVersion(), version -> policies.grantedTables());
+  }
+
+  boolean isGranted(TableName name) {
+    return policies.policyVersion() != -1 && grantedTables().containsKey(name);
   }
 
   /**
@@ -189,6 +198,50 @@ final class FormerOwners {
 
   private static TableObject objectOf(TableName name) {
     return new TableObject(name.database(), name.table());
+  }
+
+  /**
+   * Follows a change of a table's grants at once. A Ranger Admin keeps the id of an emptied policy,
+   * so the record must be gone before the next GRANT fills that policy again.
+   */
+  void followGrants(TableName name) {
+    try {
+      if (!CatalogOverlay.isActive()) {
+        deleteIfUnneeded(name);
+        if (isGranted(name)) {
+          catalog.cachedTable(name).map(CachedTable::identified).ifPresent(this::recordOwner);
+        }
+      }
+    } catch (StoreUnavailableException | NyalaException e) {
+      LOG.warn("Cannot record the changed grants of {}: {}", name, e.getMessage());
+    }
+  }
+
+  /** Records the present owner of a granted table, unless its grants are inherited. */
+  void recordOwner(IdentifiedTable table) {
+    try {
+      var unused = compareWithStore(table);
+    } catch (StoreUnavailableException e) {
+      LOG.warn("Cannot record the owner of {}: {}", table.table().name(), e.getMessage());
+    }
+  }
+
+  /**
+   * Keeps the name of a dropped or renamed table for its last owner, whom another engine may have
+   * set. The event can be late, so it changes only the record of the same table.
+   */
+  void recordLastOwner(IdentifiedTable removed) {
+    TableName name = removed.table().name();
+    try {
+      if (isGranted(name)) {
+        read(pathOf(objectOf(name)))
+            .filter(former -> removed.creation().equals(former.creation()))
+            .filter(former -> !listsOwner(former, removed))
+            .ifPresent(former -> write(former.withUser(removed.table().owner())));
+      }
+    } catch (StoreUnavailableException e) {
+      LOG.warn("Cannot record the last owner of {}: {}", name, e.getMessage());
+    }
   }
 
   /** Records that a user has given a table a name, after {@link #checkCreation} has allowed it. */
@@ -306,20 +359,24 @@ final class FormerOwners {
 
   /** Deletes a table's record if the recorded policies no longer grant the table. */
   void deleteIfUnneeded(TableName name) {
-    shared.ifPresent(records -> deleteIfUnneeded(records, pathOf(objectOf(name))));
+    String path = pathOf(objectOf(name));
+    shared.ifPresentOrElse(
+        records -> deleteIfUnneeded(records, path),
+        () -> local.computeIfPresent(path, (key, former) -> isUnneeded(former) ? null : former));
   }
 
   private void deleteIfUnneeded(VersionedRecords records, String path) {
     StoredRecord stored = records.read(path).orElse(null);
-    if (stored != null) {
-      FormerObject former = decode(path, stored);
-      // Without policies, the version is -1 and no grants are known.
-      if (policies.policyVersion() != -1
-          && Collections.disjoint(former.policies(), grantsOf(former.object()))) {
-        boolean unused = records.delete(path, stored.version());
-        local.remove(path);
-      }
+    if (stored != null && isUnneeded(decode(path, stored))) {
+      boolean unused = records.delete(path, stored.version());
+      local.remove(path);
     }
+  }
+
+  /** Without policies, the version is -1 and no grants are known. */
+  private boolean isUnneeded(FormerObject former) {
+    return policies.policyVersion() != -1
+        && Collections.disjoint(former.policies(), grantsOf(former.object()));
   }
 
   private List<Long> grantsOf(SecurableObject object) {

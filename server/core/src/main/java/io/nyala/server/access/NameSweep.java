@@ -17,12 +17,14 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -41,6 +43,9 @@ final class NameSweep implements Runnable {
   private static final Duration WALK_INTERVAL = Duration.ofDays(1);
   private static final Duration WALK_STEP = Duration.ofSeconds(10);
 
+  private static final Duration OWNERS_STEP = Duration.ofSeconds(2);
+  private static final int OWNERS_PER_BATCH = 200;
+
   /** A step of a walk is followed by a pause of this many times its duration. */
   private static final int WALK_PAUSE_FACTOR = 300;
 
@@ -52,6 +57,11 @@ final class NameSweep implements Runnable {
   private Set<PolicyTarget> recordedTargets = Set.of();
   private Map<TableName, List<Long>> recordedGrants = Map.of();
   private OptionalLong recordedVersion = OptionalLong.empty();
+
+  /** The granted tables whose owners are not recorded yet. The order keeps a database together. */
+  private final Set<TableName> unrecorded =
+      new TreeSet<>(Comparator.comparing(TableName::toString));
+
   private final Queue<String> unwalked = new ArrayDeque<>();
   private Set<RecordKey> missed = Set.of();
   private Set<RecordKey> missedByLastWalk = Set.of();
@@ -80,7 +90,8 @@ final class NameSweep implements Runnable {
       nextLoad = now.plus(PAUSE);
       boolean unused = attempt(store::loadNewRecords);
     }
-    if (now.isAfter(nextAttempt) && !attempt(this::recordNewTargets)) {
+    if (now.isAfter(nextAttempt)
+        && !(attempt(this::recordNewTargets) && attempt(this::recordOwners))) {
       nextAttempt = clock.instant().plus(PAUSE);
     }
     if (now.isAfter(nextWalk) && !attempt(this::walk)) {
@@ -112,25 +123,39 @@ final class NameSweep implements Runnable {
     visitDatabases(patterns, name -> !index.of(name).isEmpty(), this::record);
     recordedTargets = all;
     if (version.getAsLong() != -1) {
-      recordNewGrants();
+      queueNewGrants();
     }
     recordedVersion = version;
   }
 
-  private void recordNewGrants() {
+  private void queueNewGrants() {
     FormerOwners owners = names.formerOwners();
     Map<TableName, List<Long>> grants = owners.grantedTables();
     recordedGrants.keySet().stream()
         .filter(name -> !grants.containsKey(name))
         .forEach(owners::deleteIfUnneeded);
-    Set<TableName> changed =
-        grants.keySet().stream()
-            .filter(name -> !grants.get(name).equals(recordedGrants.get(name)))
-            .collect(Collectors.toSet());
-    Set<String> databases = changed.stream().map(TableName::database).collect(Collectors.toSet());
-    visitDatabases(databases, changed::contains, this::recordOwner);
+    grants.keySet().stream()
+        .filter(name -> !grants.get(name).equals(recordedGrants.get(name)))
+        .forEach(unrecorded::add);
     recordedGrants = grants;
-    owners.markLoaded();
+  }
+
+  /** Records the owners of queued tables for one time slice. The next run continues. */
+  private void recordOwners() {
+    Instant end = clock.instant().plus(OWNERS_STEP);
+    while (!unrecorded.isEmpty()) {
+      Set<TableName> batch =
+          unrecorded.stream().limit(OWNERS_PER_BATCH).collect(Collectors.toSet());
+      Set<String> databases = batch.stream().map(TableName::database).collect(Collectors.toSet());
+      visitDatabases(databases, batch::contains, this::recordOwner);
+      batch.forEach(unrecorded::remove);
+      if (clock.instant().isAfter(end)) {
+        break;
+      }
+    }
+    if (unrecorded.isEmpty() && recordedVersion.orElse(-1) != -1) {
+      names.formerOwners().markLoaded();
+    }
   }
 
   private void recordOwner(IdentifiedTable table) {

@@ -51,7 +51,7 @@ public final class RenameAwareAccess implements PassThroughAccess {
       "its server cannot be asked for renamed columns. Try again later, or ask an administrator to look for the cause in the coordinator's log";
 
   private static final String INHERITANCE_REASON =
-      "the table's grants were made for another user's former table of this name. Ask its owner to revoke the grants and give them again, or to confirm them by setting the table property "
+      "the table's grants were made for another user's former table of this name. Ask its owner to REVOKE all grants on the table first and then give them again, or to confirm them by setting the table property "
           + ColumnHistory.PROPERTY
           + " to 'database.table:' and the list of columns";
 
@@ -65,13 +65,16 @@ public final class RenameAwareAccess implements PassThroughAccess {
   /** A use of a table, by the statement itself or by a subquery of a rule. */
   private record Use(TableName name, boolean isLookup) {}
 
+  /** A table with the ids of the policies that were meant for a former table. */
+  private record Heir(IdentifiedTable table, List<Long> grants) {}
+
   private final TaggedAccess delegate;
   private final SeenNames names;
   private final BiFunction<TableSnapshot, Boolean, Optional<Source>> sourceLookup;
   private final Function<TableName, Optional<IdentifiedTable>> identityLookup;
 
   /** Has a present value for each table whose grants were meant for a former table. */
-  private final Map<TableName, Optional<IdentifiedTable>> heirs = new ConcurrentHashMap<>();
+  private final Map<TableName, Optional<Heir>> heirs = new ConcurrentHashMap<>();
 
   private final Map<Use, Optional<Source>> sources = new ConcurrentHashMap<>();
   private final Map<TableName, Comparison> comparisons = new ConcurrentHashMap<>();
@@ -294,7 +297,7 @@ public final class RenameAwareAccess implements PassThroughAccess {
   }
 
   /** Returns whether an allowed request rests on the grants of another user's former table. */
-  private boolean needsInheritedGrant(AccessContext context, AccessRequest request) {
+  boolean needsInheritedGrant(AccessContext context, AccessRequest request) {
     TableName name =
         switch (request.object()) {
           case SecurableObject.TableObject table -> table.tableName();
@@ -308,24 +311,26 @@ public final class RenameAwareAccess implements PassThroughAccess {
         || SystemDatabase.isSystemDatabase(name.database())) {
       return false;
     }
-    Optional<IdentifiedTable> heir =
+    Optional<Heir> heir =
         heirs.computeIfAbsent(
             name,
             absent ->
                 Optional.of(name)
                     .filter(owners.grantedTables()::containsKey)
                     .flatMap(identityLookup)
-                    .filter(table -> !owners.inheritedGrants(table).isEmpty()));
-    if (heir.isEmpty() || FormerOwners.isOwner(context.identity().user(), heir.get())) {
-      return false;
+                    .map(table -> new Heir(table, owners.inheritedGrants(table)))
+                    .filter(found -> !found.grants().isEmpty()));
+    return heir.isPresent()
+        && !FormerOwners.isOwner(context.identity().user(), heir.get().table())
+        && !delegate.isAllowedWithout(context, request, heir.get().grants());
+  }
+
+  /** Updates the record of a table's owner after a GRANT or REVOKE has come into force. */
+  public static void afterChangeOfGrants(AccessControl statement, SecurableObject object) {
+    if (object instanceof SecurableObject.TableObject table) {
+      in(statement)
+          .ifPresent(access -> access.names.formerOwners().followGrants(table.tableName()));
     }
-    // Only the grants on patterns and on the database also cover a name that no policy lists.
-    String unlisted = name.table() + "_" + NameRecord.hash(name.table());
-    SecurableObject other =
-        request.object() instanceof SecurableObject.ColumnObject column
-            ? new SecurableObject.ColumnObject(name.database(), unlisted, column.column())
-            : new SecurableObject.TableObject(name.database(), unlisted);
-    return !delegate.delegate().isAllowed(context, new AccessRequest(request.action(), other));
   }
 
   @Override

@@ -428,17 +428,24 @@ public final class SeenNames implements IdentifiedTable.Listener {
   }
 
   @Override
-  public boolean watches(TableSnapshot table) {
-    return targets().concerns(table);
+  public boolean watches(Optional<TableSnapshot> before, TableSnapshot after) {
+    Optional<TableSnapshot> sameName = before.filter(old -> old.name().equals(after.name()));
+    return (targets().concerns(after) && sameName.filter(targets()::concerns).isEmpty())
+        || (sameName.filter(old -> old.owner().equals(after.owner())).isEmpty()
+            && formerOwners.isGranted(after.name()));
   }
 
   @Override
   public void onWrite(IdentifiedTable stored) {
+    formerOwners.recordOwner(stored);
     recordIfNew(stored, false);
   }
 
   @Override
   public void onChange(IdentifiedTable before, Optional<TableName> name) {
+    if (!name.equals(Optional.of(before.table().name()))) {
+      formerOwners.recordLastOwner(before);
+    }
     RecordKey key = keyOf(before);
     if (name.isEmpty()) {
       store.copiesOf(key).stream()

@@ -22,6 +22,7 @@ import io.nyala.security.ranger.Grantee;
 import io.nyala.security.ranger.PrivilegeChange;
 import io.nyala.security.ranger.PrivilegeStore;
 import io.nyala.security.ranger.RoleMembership;
+import io.nyala.server.access.RenameAwareAccess;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.ExpressionChecks;
@@ -370,17 +371,19 @@ public final class AccessStatements {
         grant.isRevoke() ? "Error revoking privileges: " : "Error granting privileges: ";
     return actionWithHiveErrors(
         errorPrefix,
-        () ->
-            privilegeStore
-                .grantOrRevokePrivileges(
-                    context.access(),
-                    new PrivilegeChange(
-                        grant.isRevoke(),
-                        changes,
-                        grantees(grant.principals()),
-                        grant.grantOption(),
-                        user -> owns.test(user, object)))
-                .forEach(scope.listener()::warn));
+        () -> {
+          privilegeStore
+              .grantOrRevokePrivileges(
+                  context.access(),
+                  new PrivilegeChange(
+                      grant.isRevoke(),
+                      changes,
+                      grantees(grant.principals()),
+                      grant.grantOption(),
+                      user -> owns.test(user, object)))
+              .forEach(scope.listener()::warn);
+          RenameAwareAccess.afterChangeOfGrants(context.accessControl(), object);
+        });
   }
 
   private <T> T auditingDenial(StatementContext context, PrivilegeGrant grant, Supplier<T> check) {

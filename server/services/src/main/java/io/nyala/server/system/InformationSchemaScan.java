@@ -1,6 +1,7 @@
 package io.nyala.server.system;
 
 import io.nyala.semantics.json.JsonWriter;
+import io.nyala.server.access.ColumnListingAccess;
 import io.nyala.server.access.TaggedAccess;
 import io.nyala.server.ddl.inspect.ViewTextVisibility;
 import io.nyala.server.metadata.MetastoreListing;
@@ -146,7 +147,10 @@ record InformationSchemaScan(
 
   private void addColumns(TableSnapshot table) {
     // The tags come from the loaded table, so that no table is loaded twice.
-    AccessControl access = new TaggedAccess(statements.accessControl(), name -> Optional.of(table));
+    AccessControl access =
+        new TaggedAccess(
+            new ColumnListingAccess(statements.accessControl(), statements.seenNames()),
+            name -> Optional.of(table));
     List<Column> columns =
         visibleOf(
             access,
@@ -233,7 +237,7 @@ record InformationSchemaScan(
 
   /** Returns the text on the conditions of SHOW CREATE VIEW, and otherwise an empty string. */
   private String visibleText(StatementContext context, TableSnapshot view) {
-    AccessControl access = new TaggedAccess(statements.accessControl(), name -> Optional.of(view));
+    AccessControl access = context.accessControl();
     TableName name = view.name();
     boolean maySelect =
         Stream.<SecurableObject>concat(

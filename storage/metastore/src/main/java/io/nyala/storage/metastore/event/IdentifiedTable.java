@@ -25,11 +25,11 @@ public record IdentifiedTable(TableSnapshot table, int createTime, long id) {
     void onChange(IdentifiedTable before, Optional<TableName> name);
 
     /** Returns whether {@link #onWrite} needs a table, which costs a call to the metastore. */
-    default boolean watches(TableSnapshot table) {
+    default boolean watches(Optional<TableSnapshot> before, TableSnapshot after) {
       return false;
     }
 
-    /** Reports a watched table that this coordinator has created, renamed or tagged. */
+    /** Reports a watched table that this coordinator has created or altered. */
     default void onWrite(IdentifiedTable stored) {}
   }
 

@@ -95,10 +95,11 @@ public final class TableWatch {
         old.ifPresent(dropped -> listener.onChange(dropped, Optional.empty()));
         return;
       }
-      Optional<TableName> name = watchedName(permanent(after));
-      if (name.isPresent() && !name.equals(watchedName(old))) {
-        forEach(name.get().database(), List.of(name.get().table()), listener::onWrite);
-      }
+      permanent(after)
+          .map(IdentifiedTable::table)
+          .filter(table -> listener.watches(old.map(IdentifiedTable::table), table))
+          .map(TableSnapshot::name)
+          .ifPresent(name -> forEach(name.database(), List.of(name.table()), listener::onWrite));
     } catch (RuntimeException e) {
       LOG.warn("Cannot update the record of a changed table: {}", e.toString());
     }
@@ -134,9 +135,5 @@ public final class TableWatch {
         .map(each -> IdentifiedTable.of(each, classifier))
         .filter(each ->
             !CatalogOverlay.isActive() && !TemporaryMetastore.isTemporary(each.table().name()));
-  }
-
-  private Optional<TableName> watchedName(Optional<IdentifiedTable> table) {
-    return table.map(IdentifiedTable::table).filter(listener::watches).map(TableSnapshot::name);
   }
 }
