@@ -107,8 +107,10 @@ final class CompactedValuesTest {
       DataType parsed = format == FileFormat.CSV ? DataType.STRING : TypeNameParser.parse(type);
       columns.add(new Column("c" + columns.size(), parsed, ""));
     }
+    Map<String, String> properties =
+        format == FileFormat.CSV ? Map.of("serialization.null.format", "") : Map.of();
     LocalPartition table =
-        LocalPartition.of(directory, columns, format.toStorageFormat(Map.of()), INSERT_ONLY);
+        LocalPartition.of(directory, columns, format.toStorageFormat(properties), INSERT_ONLY);
     RandomValues values = new RandomValues(new Random(1), 5);
     for (int write = 1; write <= 4; write++) {
       load(table, "delta_" + write + "_" + write + "_0/000000_0", rows(values, columns, 700));

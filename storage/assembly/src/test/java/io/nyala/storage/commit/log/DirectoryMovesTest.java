@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -92,7 +93,9 @@ class DirectoryMovesTest {
             .catalogEditor()
             .asUser("ann")
             .createTable(
-                orcTable(OLD, "ann", Optional.empty(), columns("a", DataType.BIGINT), keys), false);
+                orcTable(OLD, "ann", Optional.empty(), columns("a", DataType.BIGINT), keys)
+                    .withParameters(Map.of("EXTERNAL", "TRUE")),
+                false);
   }
 
   @AfterEach
