@@ -97,7 +97,9 @@ class OlderIdiomsTest extends FormatFixture {
     Path out = directory.resolve("out");
     run("insert overwrite directory 'file:" + out + "'" + csv + query);
     assertThat(filesIn(out).get(0)).hasContent("\"4\",\"50.25\",");
-    assertThat(run("create table t" + csv + "as " + query, "select i, d from t"))
+    assertThat(admin.ask("create table t" + csv + "as " + query).error()).contains("coalesce");
+    String nullIsEmpty = "tblproperties ('serialization.null.format' = '') ";
+    assertThat(run("create table t" + csv + nullIsEmpty + "as " + query, "select i, d from t"))
         .isEqualTo("[[4, 50.25]]");
     assertThat(admin.ask("create table u" + csv + "as select array(1) a").error())
         .contains("cannot store the type array<int>");

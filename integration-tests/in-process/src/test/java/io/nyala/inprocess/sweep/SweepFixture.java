@@ -205,8 +205,13 @@ final class SweepFixture implements AutoCloseable {
     return statement.statement().contains(text);
   }
 
+  /** The cases of a site share a topic, so its offsets differ between their runs. */
+  static String rowsQuery(TestedKind kind) {
+    return kind == TestedKind.KAFKA ? "select a, b, p from {t}" : "select * from {t}";
+  }
+
   private List<String> queries() {
-    List<String> queries = new ArrayList<>(List.of("select * from {t}"));
+    List<String> queries = new ArrayList<>(List.of(rowsQuery(kind)));
     if (mentions("{new}")) {
       queries.add(mentions("{other}") ? "select * from {other}.{new}" : "select * from {new}");
     }

@@ -73,7 +73,8 @@ record SweepJudge(
   /** Checks the run without faults against the rows that the case states, for both readers. */
   private static void requireExpectedRows(
       StatementCase statement, TestedKind kind, Map<String, @Nullable String> facts) {
-    List<String> readers = new ArrayList<>(List.of(SweepFixture.NYALA + "select * from {t}"));
+    List<String> readers =
+        new ArrayList<>(List.of(SweepFixture.NYALA + SweepFixture.rowsQuery(kind)));
     if (kind != TestedKind.TEMPORARY && kind != TestedKind.VIEW) {
       readers.add("rows of sweepN.tN");
     }
