@@ -34,6 +34,7 @@ import io.nyala.storage.metastore.lock.MetastoreLocks;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.snapshot.Catalog;
+import io.nyala.storage.snapshot.UnfilledTable;
 import io.nyala.storage.text.SerdeLineCounts;
 import java.util.List;
 import java.util.Map;
@@ -182,7 +183,12 @@ final class ImportCompiler {
 
   private CompiledStatement compileImportIntoExistingTable(
       ImportSource source, QualifiedName name) {
-    TableSnapshot table = context.authorizedLoadTarget(context.resolve(name));
+    TableSnapshot found = context.snapshot().table(context.resolve(name)).orElseThrow();
+    if (found.parameters().containsKey(UnfilledTable.PARAMETER)) {
+      context.require(AccessAction.UPDATE, found.name());
+      return createImport(source, Optional.empty()).compileWaitForCreator(found);
+    }
+    TableSnapshot table = context.authorizedLoadTarget(found.name());
     if (!table.has(TableCapability.HIVE_PARTITIONS)
         || table.parameters().containsKey(RemoteTableKind.HANDLER_PARAMETER)
         || StorageFormats.kindOfFiles(table.storage()) == StorageFormat.Kind.UNSUPPORTED) {

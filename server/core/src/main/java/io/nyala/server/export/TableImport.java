@@ -39,6 +39,7 @@ import io.nyala.storage.sink.PartitionStaging;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
+import io.nyala.storage.snapshot.UnfilledTable;
 import io.nyala.storage.write.WriteTarget;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -105,6 +106,13 @@ final class TableImport {
     this.context = scope.context();
     this.source = source;
     this.rewriteQuery = rewriteQuery;
+  }
+
+  /**
+   * Returns a statement that waits for the import that fills a table, and is then planned again.
+   */
+  CompiledStatement compileWaitForCreator(TableSnapshot unfilled) {
+    return statementWithImportLock(unfilled.name(), _ -> UnfilledTable.requireFilled(unfilled));
   }
 
   CompiledStatement compileIntoExistingTable(TableSnapshot table) {
