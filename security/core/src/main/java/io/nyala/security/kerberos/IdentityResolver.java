@@ -60,12 +60,22 @@ public final class IdentityResolver {
    */
   public static GroupProvider createGroupProvider(
       SiteConfiguration configuration, org.apache.hadoop.conf.Configuration hadoopConfiguration) {
+    Path directory = Path.of(configuration.get(SecurityKeys.WORK_DIR), "groups");
+    return createGroupProvider(configuration, hadoopConfiguration, Optional.of(directory));
+  }
+
+  /**
+   * Like the other method of this name.
+   *
+   * @param directory keeps the groups of users; empty for a program that must write no files
+   */
+  public static GroupProvider createGroupProvider(
+      SiteConfiguration configuration,
+      org.apache.hadoop.conf.Configuration hadoopConfiguration,
+      Optional<Path> directory) {
     String provider = configuration.get(SecurityKeys.GROUP_PROVIDER);
     return switch (provider) {
-      case "hadoop" ->
-          new HadoopGroupProvider(
-              hadoopConfiguration,
-              Optional.of(Path.of(configuration.get(SecurityKeys.WORK_DIR), "groups")));
+      case "hadoop" -> new HadoopGroupProvider(hadoopConfiguration, directory);
       case "static" ->
           StaticGroupProvider.parse(configuration.get(SecurityKeys.GROUP_STATIC_MAPPING));
       default ->

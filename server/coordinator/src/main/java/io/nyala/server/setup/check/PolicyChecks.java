@@ -83,7 +83,8 @@ final class PolicyChecks {
         "groups",
         Remedies.of(remedy),
         () -> {
-          GroupProvider provider = IdentityResolver.createGroupProvider(site, hadoop.value());
+          GroupProvider provider =
+              IdentityResolver.createGroupProvider(site, hadoop.value(), Optional.empty());
           List<String> administrators = SetupArguments.splitList(site.get(key));
           if (administrators.isEmpty()) {
             return Finding.warning("No administrator is configured.", "Set " + key.name() + ".");
