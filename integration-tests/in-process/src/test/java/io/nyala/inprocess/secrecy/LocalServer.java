@@ -111,7 +111,7 @@ public final class LocalServer implements AutoCloseable {
           "query_[0-9_]+|; did you mean 'own\\d'\\?|(, )?\\b(cpu|wall|blocked)=[0-9.]* m?s|CPU:"
               + " \\d+ ms|\\d+(\\.\\d+)? m?s\\b|, memory=\\d+"
               + " \\w+|[-/][0-9a-f]{32}\\b|(lastAccess|lastUpdate)Time:\\d+|\\w{3} \\w{3} \\d+"
-              + " [0-9:]{8} UTC \\d{4}");
+              + " [0-9:]{8} UTC \\d{4}|(?<=transient_lastDdlTime\\W{1,3})\\d+");
 
   private static final Pattern LENGTH = Pattern.compile("\\b\\d+ bytes\\b|bytes read: \\d+");
 
