@@ -90,7 +90,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
 import org.apache.hadoop.hive.metastore.api.LockState;
 import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
@@ -105,15 +104,6 @@ import org.jspecify.annotations.Nullable;
 public final class LocalServer implements AutoCloseable {
   private static final Clock CLOCK =
       Clock.fixed(Instant.parse("2026-01-02T03:04:05Z"), ZoneOffset.UTC);
-
-  private static final Pattern VOLATILE =
-      Pattern.compile(
-          "query_[0-9_]+|; did you mean 'own\\d'\\?|(, )?\\b(cpu|wall|blocked)=[0-9.]* m?s|CPU:"
-              + " \\d+ ms|\\d+(\\.\\d+)? m?s\\b|, memory=\\d+"
-              + " \\w+|[-/][0-9a-f]{32}\\b|(lastAccess|lastUpdate)Time:\\d+|\\w{3} \\w{3} \\d+"
-              + " [0-9:]{8} UTC \\d{4}|(?<=transient_lastDdlTime\\W{1,3})\\d+");
-
-  private static final Pattern LENGTH = Pattern.compile("\\b\\d+ bytes\\b|bytes read: \\d+");
 
   private static final int SETTLED = 100;
 
@@ -762,29 +752,11 @@ public final class LocalServer implements AutoCloseable {
       } catch (IllegalStateException e) {
         error = "internal error"; // as the endpoint answers what is our own mistake
       }
+      NeutralText text = new NeutralText(directory);
       List<String> told = log.all(error.isEmpty());
       return new StatementOutcome(
-          columns, neutral(rows), written, neutralLog(told), neutral(error));
+          columns, text.neutral(rows), written, text.neutralLog(told), text.neutral(error));
     }
-  }
-
-  private List<List<@Nullable Object>> neutral(List<List<@Nullable Object>> rows) {
-    rows.forEach(row -> row.replaceAll(cell -> cell instanceof String text ? neutral(text) : cell));
-    return rows;
-  }
-
-  private List<String> neutralLog(List<String> log) {
-    List<String> lines = log.stream().map(this::neutral).toList();
-    // threads end in any order: rows that they write lie in any order too, and take some bytes more
-    boolean ofWritten = lines.stream().anyMatch(line -> line.contains("Scan of mine.own"));
-    return ofWritten
-        ? lines.stream().map(line -> LENGTH.matcher(line).replaceAll("")).toList()
-        : lines;
-  }
-
-  /** Without place, times and random names, which tell any two servers apart. */
-  private String neutral(String text) {
-    return VOLATILE.matcher(text.replace(directory, "")).replaceAll("");
   }
 
   @Override
