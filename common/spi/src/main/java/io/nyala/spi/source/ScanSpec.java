@@ -3,7 +3,6 @@ package io.nyala.spi.source;
 import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.expression.Expression;
-import io.nyala.spi.type.DataType;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,8 +56,8 @@ public record ScanSpec(
       "Impala matches Parquet columns by position and Hive by name, and a file has other names there. Set the table property parquet.column.index.access to true for positions, or to false for names. The option PARQUET_FALLBACK_SCHEMA_RESOLUTION must be unset or agree with it";
 
   /**
-   * The table parameter by which the planner takes over the check of the top-level CHAR and VARCHAR
-   * columns of a table of Spark. If it is {@code true}, readers return longer texts in full.
+   * The table parameter by which the planner takes over the check of the CHAR and VARCHAR values of
+   * a table of Spark. If it is {@code true}, readers return longer texts in full.
    */
   public static final String LONG_TEXTS_PARAMETER = "nyala.scan.long.texts";
 
@@ -84,9 +83,9 @@ public record ScanSpec(
     this(fileColumns, outputColumns, pushedConditions, tableParameters, buckets, List.of());
   }
 
-  /** Returns whether readers skip the length check of a column: {@link #LONG_TEXTS_PARAMETER}. */
-  public boolean allowsLongTexts(DataType column) {
-    return !column.isNested() && Boolean.parseBoolean(tableParameters.get(LONG_TEXTS_PARAMETER));
+  /** Returns whether readers skip the length check of texts: {@link #LONG_TEXTS_PARAMETER}. */
+  public boolean allowsLongTexts() {
+    return Boolean.parseBoolean(tableParameters.get(LONG_TEXTS_PARAMETER));
   }
 
   /** Returns a copy with the given pushed-down conditions. */

@@ -396,11 +396,13 @@ final class SparkFixturesTest {
   void aLongTextInAHiddenRowOrUnreadFieldCausesNoError(String format) {
     String table = "hidden_" + format;
     String columns =
-        "(id int, v %1$s, c %2$s, s struct<a:%1$s, b:%1$s>, m map<%1$s, %1$s>) stored as " + format;
+        "(id int, v %1$s, c %2$s, s struct<a:%1$s, b:%1$s>, m map<%1$s, %1$s>, a array<struct<c:%2$s, d:double>>, n map<%1$s, array<%1$s>>) stored as "
+            + format;
     lab.run("create table of_" + table + columns.formatted("string", "string"));
     lab.run(
         """
-        insert into of_%s select id, v, concat(v, ' '), named_struct('a', 'a', 'b', 'long'), map('k', 'v')
+        insert into of_%s select id, v, concat(v, ' '), named_struct('a', 'a', 'b', 'long'), map('k', 'v'),
+          array(named_struct('c', concat(v, ' '), 'd', double('NaN'))), map('k', array(v, 'a '))
         from (select stack(4, 1, 'ab', 2, 'long', 3, 'ab', 4, string(null)) as (id, v)) t\
         """
             .formatted(table));
@@ -427,8 +429,15 @@ final class SparkFixturesTest {
     for (String user : List.of("ann", "bob")) {
       StatementOutcome outcome = lab.server.client(user, policies).ask(query);
       assertThat(outcome.text()).as(outcome.error()).isEqualTo("[[ab, 2], [ab, 2], [null, null]]");
+      outcome =
+          lab.server
+              .client(user, policies)
+              .ask("select a[0].c, n['k'][0], length(n['k'][1]) from " + table + " order by id");
+      assertThat(outcome.text())
+          .as(outcome.error())
+          .isEqualTo("[[ab, ab, 2], [ab, ab, 2], [null, null, 2]]");
     }
-    for (String column : List.of("v", "c")) {
+    for (String column : List.of("v", "c", "a", "n")) {
       assertThat(
               lab.server.client("eve", policies).ask("select " + column + " from " + table).error())
           .contains("Column " + column, "longer than");

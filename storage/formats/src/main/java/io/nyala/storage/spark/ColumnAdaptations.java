@@ -186,7 +186,7 @@ final class ColumnAdaptations implements FileScanChooser {
       return read;
     }
     SparkType type = column.type();
-    boolean allowsLongTexts = scan.allowsLongTexts(type.type());
+    boolean allowsLongTexts = scan.allowsLongTexts();
     if (isOnlyChecked(column)) {
       return allowsLongTexts ? read : checkLazily(column, read, size);
     }
@@ -293,7 +293,11 @@ final class ColumnAdaptations implements FileScanChooser {
       int length =
           conversion.allowsLongTexts()
               ? TextTruncation.truncatedLength(
-                  text.data, text.start, text.length, text.length, true)
+                  text.data,
+                  text.start,
+                  text.length,
+                  text.length,
+                  type.type().kind() == TypeKind.CHAR)
               : SparkValues.uncutLength(
                   conversion.column(), type.type(), text.data, text.start, text.length);
       target.setBytes(to, text.data, text.start, length);

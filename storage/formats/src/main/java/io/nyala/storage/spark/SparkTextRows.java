@@ -112,9 +112,7 @@ final class SparkTextRows {
   @Nullable Object requireUncut(int field, @Nullable Object value) {
     SparkColumn column = fields.get(field);
     DataType type = column.type().type();
-    return scan.allowsLongTexts(type)
-        ? value
-        : SparkValues.requireUncut(column.name(), type, value);
+    return scan.allowsLongTexts() ? value : SparkValues.requireUncut(column.name(), type, value);
   }
 
   private void set(int output, int row, @Nullable Object value) {

@@ -181,7 +181,7 @@ public final class CallBuilder {
   }
 
   /** Converts a value by Hive's rules, also inside a view of Spark. */
-  RexNode uncheckedCast(RexNode value, DataType type) {
+  public RexNode uncheckedCast(RexNode value, DataType type) {
     return typeOf(value).equals(type) ? value : rexBuilder.cast(value, type);
   }
 

@@ -50,16 +50,14 @@ final class SparkTextLengths {
     List<RexNode> values = new ArrayList<>(Projection.allFields(scan));
     for (Column column : table.columns()) {
       int field = scan.getRowType().getFieldNames().indexOf(column.name());
-      if (field >= 0 && column.type() instanceof DataType.VarcharType varchar) {
-        values.set(field, checked(values.get(field), column, varchar.length()));
-      } else if (field >= 0 && column.type() instanceof DataType.CharType padded) {
-        values.set(field, checked(values.get(field), column, padded.length()));
+      if (field >= 0 && !withoutLengths(column.type()).equals(column.type())) {
+        values.set(field, checked(values.get(field), column));
       }
     }
     return values.equals(Projection.allFields(scan)) ? scan : Projection.of(scan, values);
   }
 
-  private RexNode checked(RexNode value, Column column, int maxLength) {
+  private RexNode checked(RexNode value, Column column) {
     CallBuilder calls = new CallBuilder(context);
     String subject =
         context.authorizationMode() == AuthorizationMode.USER
@@ -68,15 +66,45 @@ final class SparkTextLengths {
     RexNode message =
         calls.literal(
             ScanSpec.LONG_TEXT.formatted(subject, column.type().hiveName()), DataType.STRING);
-    RexNode length = calls.call("length", List.of(value), Location.NONE);
     RexNode isShort =
-        calls.call(
-            "<=", List.of(length, calls.literal((long) maxLength, DataType.INT)), Location.NONE);
+        switch (column.type()) {
+          case DataType.VarcharType varchar -> isShort(calls, value, varchar.length());
+          case DataType.CharType padded -> isShort(calls, value, padded.length());
+          default -> survivesCast(calls, value, column.type());
+        };
     RexNode fits =
         calls.andOr(false, List.of(calls.call("isnull", List.of(value), Location.NONE), isShort));
     RexNode check = calls.call("$$require", List.of(fits, message), Location.NONE);
     return calls.convert(
         calls.call("if", List.of(check, value, calls.literal(null, column.type())), Location.NONE),
         column.type());
+  }
+
+  private static RexNode isShort(CallBuilder calls, RexNode text, int maxLength) {
+    RexNode length = calls.call("length", List.of(text), Location.NONE);
+    return calls.call(
+        "<=", List.of(length, calls.literal((long) maxLength, DataType.INT)), Location.NONE);
+  }
+
+  /** A cast from STRING cuts each text inside a nested value to its length. */
+  private static RexNode survivesCast(CallBuilder calls, RexNode value, DataType type) {
+    RexNode cut = calls.uncheckedCast(calls.uncheckedCast(value, withoutLengths(type)), type);
+    return calls.call("<=>", List.of(cut, value), Location.NONE);
+  }
+
+  private static DataType withoutLengths(DataType type) {
+    return switch (type) {
+      case DataType.VarcharType _, DataType.CharType _ -> DataType.STRING;
+      case DataType.ArrayType array -> new DataType.ArrayType(withoutLengths(array.element()));
+      case DataType.MapType map ->
+          new DataType.MapType(withoutLengths(map.key()), withoutLengths(map.value()));
+      case DataType.StructType struct ->
+          new DataType.StructType(
+              struct.fields().stream()
+                  .map(each ->
+                      new DataType.StructType.Field(each.name(), withoutLengths(each.type())))
+                  .toList());
+      default -> type;
+    };
   }
 }
