@@ -338,6 +338,28 @@ final class FormerOwnersTest {
   }
 
   @Test
+  void oldGrantsListNoNewTable() {
+    lab.run(
+        "etl",
+        "create table sales.listed (id int)",
+        "grant select on table sales.listed to user ida");
+    lab.run("eve", "create table sales.relisted (id int)");
+    List<String> listings =
+        List.of(
+            "show tables in sales like 'listed'",
+            "select table_name from information_schema.tables where table_name = 'listed'");
+    listings.forEach(sql -> assertThat(lab.run("ida", sql)).isNotEqualTo("[]"));
+
+    lab.run("etl", "drop table sales.listed");
+    TableEditor editor = lab.server.storage().editors().tableEditor();
+    editor.rename(new TableName("sales", "relisted"), new TableName("sales", "listed"), "eve");
+
+    listings.forEach(sql -> assertThat(lab.run("ida", sql)).isEqualTo("[]"));
+    assertThat(lab.run("sam", listings.getLast())).isEqualTo("[[listed]]");
+    assertThat(lab.run("eve", listings.getLast())).isEqualTo("[[listed]]");
+  }
+
+  @Test
   void theFirstPassOverManyGrantsTakesSeveralRuns() {
     lab.run("etl", "create table sales.zz_last (id int)");
     grantByPolicy(

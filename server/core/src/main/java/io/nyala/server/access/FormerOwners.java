@@ -30,6 +30,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,8 @@ final class FormerOwners {
   /** Whether the records of all granted tables have been read once. */
   private volatile boolean isLoaded;
 
+  private final Set<TableName> replacedNames = ConcurrentHashMap.newKeySet();
+
   FormerOwners(AccessControl policies, MetastoreCatalog catalog) {
     this.policies = policies;
     this.catalog = catalog;
@@ -107,6 +110,14 @@ final class FormerOwners {
 
   void markLoaded() {
     isLoaded = true;
+  }
+
+  /**
+   * Returns whether a granted table was last seen with inherited grants, or being dropped or
+   * renamed. Does not block.
+   */
+  boolean mayBeReplaced(TableName name) {
+    return replacedNames.contains(name);
   }
 
   /** Returns the ids of the policies that grant each table by its name. */
@@ -146,11 +157,13 @@ final class FormerOwners {
     FormerObject copy = local.get(path);
     if (grants.isEmpty()
         || (copy != null && copy.equals(recordOf(table, Optional.of(copy), grants)))) {
+      replacedNames.remove(name);
       return List.of();
     }
     Optional<FormerObject> former = read(path);
     List<Long> inherited = former.map(each -> inheritedFrom(each, table)).orElse(List.of());
     FormerObject present = recordOf(table, former, grants);
+    boolean _ = inherited.isEmpty() ? replacedNames.remove(name) : replacedNames.add(name);
     if (inherited.isEmpty() && !former.equals(Optional.of(present)) && !CatalogOverlay.isActive()) {
       write(present);
     }
@@ -234,6 +247,7 @@ final class FormerOwners {
     TableName name = removed.table().name();
     try {
       if (isGranted(name)) {
+        replacedNames.add(name);
         read(pathOf(objectOf(name)))
             .filter(former -> removed.creation().equals(former.creation()))
             .filter(former -> !listsOwner(former, removed))

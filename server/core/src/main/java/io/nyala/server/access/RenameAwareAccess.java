@@ -296,8 +296,39 @@ public final class RenameAwareAccess implements PassThroughAccess {
     return delegate.isAllowed(context, request) && !needsInheritedGrant(context, request);
   }
 
+  @Override
+  public <T extends SecurableObject> List<T> filterVisible(AccessContext context, List<T> objects) {
+    return withoutHeirs(context, delegate.filterVisible(context, objects));
+  }
+
+  /**
+   * Leaves out the tables that the user would see only through the grants on a former table. Loads
+   * only the tables that {@link FormerOwners#mayBeReplaced may be replaced}.
+   */
+  <T extends SecurableObject> List<T> withoutHeirs(AccessContext context, List<T> visible) {
+    return visible.stream()
+        .filter(object ->
+            !(object instanceof SecurableObject.TableObject table)
+                || !names.formerOwners().mayBeReplaced(table.tableName())
+                || hasOwnGrant(context, object))
+        .toList();
+  }
+
+  /** Returns whether the user would see an object without the grants on a former table. */
+  boolean hasOwnGrant(AccessContext context, SecurableObject object) {
+    try {
+      return AccessRequest.visibilityRequests(object).stream()
+          .anyMatch(request -> !needsInheritedGrant(context, request));
+    } catch (NyalaException e) {
+      if (e.code() == ErrorCode.CANCELED || e.code() == ErrorCode.POLICY_UNAVAILABLE) {
+        throw e;
+      }
+      return false; // One broken table must not fail the listing of others.
+    }
+  }
+
   /** Returns whether an allowed request rests on the grants of another user's former table. */
-  boolean needsInheritedGrant(AccessContext context, AccessRequest request) {
+  private boolean needsInheritedGrant(AccessContext context, AccessRequest request) {
     TableName name =
         switch (request.object()) {
           case SecurableObject.TableObject table -> table.tableName();

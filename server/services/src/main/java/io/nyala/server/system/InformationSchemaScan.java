@@ -279,7 +279,7 @@ record InformationSchemaScan(
       CancellationToken.checkThreadInterrupt();
       List<TableSummary> visible =
           visibleOf(
-              statements.accessControl(),
+              new ColumnListingAccess(statements.accessControl(), statements.seenNames()),
               tablesOf(database),
               table -> StatementContext.tableObject(table.name()));
       action.accept(
