@@ -52,9 +52,10 @@ final class GrowingLibraryCalls {
         wide(20, "select @ from t", "st_point(a, #)", ", "),
         wide(20, "select a from t where @", "st_x(a + #) > 0", " and "),
         // Each call that waits for an earlier one adds plan steps, as a join does.
-        wide(3, "select a from t where @", "st_x(a + #) > 0", " or "),
-        wide(2, "select case @ end from t", "when st_x(a + #) > 0 then st_y(a + #)", " "),
-        wide(3, "select case @ end from t", "when a = # then st_y(a + #)", " "),
+        wide(10, "select coalesce(@, 0) from t", "st_x(a + #)", ", "),
+        wide(10, "select a from t where @", "st_x(a + #) > 0", " or "),
+        wide(10, "select case @ end from t", "when st_x(a + #) > 0 then st_y(a + #)", " "),
+        wide(20, "select case @ end from t", "when a = # then st_y(a + #)", " "),
         wide(20, "select case @ else st_y(a) end from t", "when a = # then #", " "),
         wide(20, "select count(*) from t group by @", "st_x(a + #)", ", "),
         wide(20, "select a from t order by @", "st_x(a + #)", ", "),

@@ -159,14 +159,9 @@ final class StatementGrowthTest {
         .hasMessageContaining("more than 2000000 expressions and columns");
   }
 
-  /** Each of these calls needs all earlier conditions, so their copies would fill the heap. */
+  /** These calls need all earlier conditions, or wait for each other. */
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "when a = # then st_x(a)",
-        "when rand() between 0 and 0.# then #",
-        "when st_x(a + #) > 0 then #"
-      })
+  @ValueSource(strings = {"when rand() between 0 and 0.# then #", "when st_x(a + #) > 0 then #"})
   void manyBranchesWithGuardedCallsAreRefused(String branch) {
     String sql =
         ScaledStatement.wide(1, "select case @ end from t", branch, " ").text().apply(1_500);

@@ -2,18 +2,25 @@ package io.nyala.planner.rule.function;
 
 import io.nyala.planner.logical.NyalaFunction;
 import io.nyala.spi.session.CancellationToken;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
+import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
 import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexUtil;
+import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +69,31 @@ abstract class ConditionTrackingShuttle extends RexShuttle {
     };
   }
 
+  /** Returns whether a call evaluates an operand only if the earlier ones have not decided. */
+  static boolean isConditional(RexCall call) {
+    return call.isA(Set.of(SqlKind.CASE, SqlKind.AND, SqlKind.OR, SqlKind.COALESCE))
+        || isCoalesce(call);
+  }
+
+  /**
+   * Returns whether a CASE compares one column with 0, 1, 2 and so on. No two of these conditions
+   * hold at once, so a branch depends only on its own.
+   */
+  static boolean choosesByNumber(RexCall call) {
+    List<RexNode> operands = call.getOperands();
+    return call.isA(SqlKind.CASE)
+        && operands.getFirst() instanceof RexCall first
+        && IntStream.range(0, operands.size() / 2)
+            .allMatch(i ->
+                operands.get(2 * i) instanceof RexCall when
+                    && when.isA(SqlKind.EQUALS)
+                    && when.getOperands().getFirst() instanceof RexInputRef column
+                    && column.equals(first.getOperands().getFirst())
+                    && SqlTypeUtil.isIntType(column.getType())
+                    && when.getOperands().getLast() instanceof RexLiteral number
+                    && BigDecimal.valueOf(i).equals(number.getValue()));
+  }
+
   private static boolean isCoalesce(RexCall call) {
     return call.getOperator() instanceof NyalaFunction function
         && (function.function().name().equals("coalesce")
@@ -98,10 +130,12 @@ abstract class ConditionTrackingShuttle extends RexShuttle {
     List<RexNode> operands = new ArrayList<>();
     Conditions active = conditions;
     int last = call.getOperands().size() - 1;
+    boolean isExclusive = choosesByNumber(call);
     for (int i = 0; i < last; i += 2) {
       RexNode when = call.getOperands().get(i);
       operands.add(visitOperand(active, when));
-      operands.add(visitOperand(append(active, () -> when), call.getOperands().get(i + 1)));
+      Conditions earlier = isExclusive ? conditions : active;
+      operands.add(visitOperand(append(earlier, () -> when), call.getOperands().get(i + 1)));
       active = append(active, () -> builder.makeCall(SqlStdOperatorTable.IS_NOT_TRUE, when));
     }
     operands.add(visitOperand(active, call.getOperands().get(last)));

@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
+import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rel.logical.LogicalProject;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexBuilder;
@@ -36,6 +38,11 @@ final class UserFunctionColumns {
   /** The original node with all columns that have been appended so far. */
   private RelNode rel;
 
+  private int rounds;
+
+  /** The projection of the states of {@link LongChains}, which the next projection absorbs. */
+  private @Nullable Project unfinishedStates;
+
   UserFunctionColumns(RelNode rel, RepeatedConditions repeatedConditions) {
     this.repeatedConditions = repeatedConditions;
     this.rel = rel;
@@ -52,10 +59,8 @@ final class UserFunctionColumns {
    */
   List<RexNode> appendCallResults(List<RexNode> expressions) {
     List<RexNode> current = expressions;
-    for (int round = 1;
-        current.stream().anyMatch(UserFunctionExtraction::callsUserFunction);
-        round++) {
-      if (round > MAX_ROUNDS) {
+    while (current.stream().anyMatch(UserFunctionExtraction::callsUserFunction)) {
+      if (rounds >= MAX_ROUNDS) {
         throw new NyalaException(
             ErrorCode.STATEMENT_TOO_LARGE,
             "More than "
@@ -64,9 +69,27 @@ final class UserFunctionColumns {
                 + " arguments or in the branches of CASE, AND or OR. Call the functions in the"
                 + " SELECT list of a subquery");
       }
-      current = appendResultsOfInnermostCalls(current);
+      int fieldCount = rel.getRowType().getFieldCount();
+      LongChains chains = new LongChains(builder, fieldCount);
+      List<RexNode> withStates = chains.apply(current);
+      if (chains.hasNextStep()) {
+        appendStates(chains, fieldCount);
+        current = withStates;
+      } else {
+        rounds++;
+        current = appendResultsOfInnermostCalls(current);
+      }
     }
     return current;
+  }
+
+  /** Advances all chains together. Each step drops the columns that it has needed. */
+  private void appendStates(LongChains chains, int fieldCount) {
+    while (chains.hasNextStep()) {
+      List<RexNode> states = appendCallResults(chains.nextStep());
+      rel = project(fieldCount, states);
+      unfinishedStates = chains.hasNextStep() ? (Project) rel : null;
+    }
   }
 
   private List<RexNode> appendResultsOfInnermostCalls(List<RexNode> expressions) {
@@ -93,7 +116,7 @@ final class UserFunctionColumns {
                   : OptionalInt.of(fieldForArgument(condition, computed).getIndex())));
     }
     if (computed.size() > 0) {
-      rel = appendFields(computed.values());
+      rel = project(rel.getRowType().getFieldCount(), computed.values());
     }
     int first = rel.getRowType().getFieldCount();
     rel = UserFunctionCalls.create(rel, calls);
@@ -130,9 +153,10 @@ final class UserFunctionColumns {
     return new RexInputRef(rel.getRowType().getFieldCount() + position, argument.getType());
   }
 
-  private RelNode appendFields(List<RexNode> computed) {
+  /** Returns the first fields of {@link #rel}, followed by new ones. */
+  private RelNode project(int keptCount, List<RexNode> computed) {
     List<RexNode> fields = new ArrayList<>();
-    List<String> names = new ArrayList<>(rel.getRowType().getFieldNames());
+    List<String> names = new ArrayList<>(rel.getRowType().getFieldNames().subList(0, keptCount));
     for (int i = 0; i < names.size(); i++) {
       fields.add(builder.makeInputRef(rel, i));
     }
@@ -140,7 +164,12 @@ final class UserFunctionColumns {
       names.add("$f" + names.size());
       fields.add(each);
     }
-    return LogicalProject.create(rel, List.of(), fields, names, Set.of());
+    Project states = unfinishedStates;
+    if (states == null || !states.equals(rel)) {
+      return LogicalProject.create(rel, List.of(), fields, names, Set.of());
+    }
+    return LogicalProject.create(
+        states.getInput(), List.of(), RelOptUtil.pushPastProject(fields, states), names, Set.of());
   }
 
   /**
