@@ -24,12 +24,14 @@ import io.nyala.spi.plan.WindowFrame.Bound;
 import io.nyala.spi.plan.WindowFrame.BoundKind;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntUnaryOperator;
 import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rex.RexFieldCollation;
 import org.apache.calcite.rex.RexInputRef;
@@ -82,33 +84,39 @@ final class WindowPlanner {
   PhysicalRel plan(Project project, Optional<RankLimit> rankLimit) {
     PhysicalRel input = planner.plan(project.getInput(), false);
     List<String> names = new ArrayList<>(project.getInput().getRowType().getFieldNames());
-    WindowColumns columns = new WindowColumns(input.types().size());
+    WindowColumns columns = new WindowColumns(input.types().size(), Map.of());
+    Set<RexOver> seen = new HashSet<>();
     Map<RexOver, Integer> resultColumnsByCall = new LinkedHashMap<>();
     Map<WindowGroup, List<RexOver>> groups = new LinkedHashMap<>();
     for (RexNode expression : project.getProjects()) {
       for (RexOver over : RexWalk.outermost(RexOver.class, expression)) {
-        if (resultColumnsByCall.put(over, -1) == null) {
+        if (seen.add(over)) {
           groups.computeIfAbsent(columns.windowGroupOf(over), key -> new ArrayList<>()).add(over);
         }
       }
     }
     checkWindowCount(groups.size());
-    groups = shareSorts(groups);
-    groups
-        .values()
-        .forEach(
-            windowCalls ->
-                windowCalls.forEach(over -> over.getOperands().forEach(columns::assignPosition)));
-    PhysicalRel current = columns.projectComputedColumns(input, names);
-    if (rankLimit.isPresent() && groups.size() == 1) {
-      WindowGroup group = groups.keySet().iterator().next();
-      current = planRankPrefilter(current, group, rankLimit.get(), names);
-    }
-    for (Map.Entry<WindowGroup, List<RexOver>> group : groups.entrySet()) {
-      int first = current.types().size();
-      current = planWindow(current, group.getKey(), group.getValue(), columns, names);
-      for (int i = 0; i < group.getValue().size(); i++) {
-        resultColumnsByCall.put(group.getValue().get(i), first + i);
+    List<Map<WindowGroup, List<RexOver>>> steps = shareSorts(groups);
+    boolean hasOneWindow = steps.size() == 1 && steps.getFirst().size() == 1;
+    PhysicalRel current = input;
+    for (Map<WindowGroup, List<RexOver>> step : steps) {
+      // The rows carry computed keys and arguments only through the windows that need them.
+      WindowColumns own = new WindowColumns(input.types().size(), resultColumnsByCall);
+      Map<WindowGroup, List<RexOver>> windows = new LinkedHashMap<>();
+      step.forEach((group, calls) -> windows.put(own.adopt(group, columns), calls));
+      windows.values().stream()
+          .flatMap(List::stream)
+          .forEach(over -> over.getOperands().forEach(own::assignPosition));
+      current = own.project(current, names);
+      for (Map.Entry<WindowGroup, List<RexOver>> window : windows.entrySet()) {
+        if (rankLimit.isPresent() && hasOneWindow) {
+          current = planRankPrefilter(current, window.getKey(), rankLimit.get(), names);
+        }
+        int position = current.types().size();
+        current = planWindow(current, window.getKey(), window.getValue(), own, names);
+        for (RexOver call : window.getValue()) {
+          resultColumnsByCall.put(call, position++);
+        }
       }
     }
     RelEstimate estimate = planner.estimate(project);
@@ -122,10 +130,10 @@ final class WindowPlanner {
   }
 
   /**
-   * Puts windows with the same partition keys next to each other, so that they share an exchange.
-   * Totals of whole partitions need no order, and join a window that has one.
+   * Returns the windows of each set of partition keys, which share an exchange. Totals of whole
+   * partitions need no order, and join a window that has one.
    */
-  private static Map<WindowGroup, List<RexOver>> shareSorts(
+  private static List<Map<WindowGroup, List<RexOver>>> shareSorts(
       Map<WindowGroup, List<RexOver>> groups) {
     Map<Set<Integer>, List<WindowGroup>> byPartitionKeys = new LinkedHashMap<>();
     for (WindowGroup group : groups.keySet()) {
@@ -133,8 +141,10 @@ final class WindowPlanner {
           .computeIfAbsent(Set.copyOf(group.partitionKeys()), keys -> new ArrayList<>())
           .add(group);
     }
-    Map<WindowGroup, List<RexOver>> result = new LinkedHashMap<>();
+    List<Map<WindowGroup, List<RexOver>>> steps = new ArrayList<>();
     for (List<WindowGroup> alike : byPartitionKeys.values()) {
+      Map<WindowGroup, List<RexOver>> result = new LinkedHashMap<>();
+      steps.add(result);
       Optional<WindowGroup> ordered =
           alike.stream().filter(group -> !group.order().isEmpty()).findFirst();
       for (WindowGroup group : alike) {
@@ -147,7 +157,7 @@ final class WindowPlanner {
             .addAll(calls);
       }
     }
-    return result;
+    return steps;
   }
 
   private static boolean isTotal(RexOver over) {
@@ -273,21 +283,45 @@ final class WindowPlanner {
 
   /**
    * Assigns column positions to the partition keys, sort keys and arguments of window functions.
-   * Input columns keep their positions. Computed expressions are appended after the input columns.
+   * Input columns keep their positions. The results of earlier windows follow them, and then the
+   * computed expressions.
    */
   private final class WindowColumns {
     private final int inputColumnCount;
     private final IndexedList<RexNode> computedExpressions = new IndexedList<>();
 
-    WindowColumns(int inputColumnCount) {
+    /** The positions of the results of earlier windows, which {@link #project} updates. */
+    private final Map<RexOver, Integer> results;
+
+    private final int firstComputed;
+
+    WindowColumns(int inputColumnCount, Map<RexOver, Integer> results) {
       this.inputColumnCount = inputColumnCount;
+      this.results = results;
+      this.firstComputed = inputColumnCount + results.size();
     }
 
     int assignPosition(RexNode node) {
       if (node instanceof RexInputRef reference) {
         return reference.getIndex();
       }
-      return inputColumnCount + computedExpressions.addIfAbsent(node);
+      return firstComputed + computedExpressions.addIfAbsent(node);
+    }
+
+    /** Returns a group whose positions stem from another instance, with positions of this one. */
+    WindowGroup adopt(WindowGroup group, WindowColumns other) {
+      IntUnaryOperator position =
+          old ->
+              old < inputColumnCount
+                  ? old
+                  : assignPosition(
+                      other.computedExpressions.values().get(old - other.firstComputed));
+      return new WindowGroup(
+          group.partitionKeys().stream().map(position::applyAsInt).toList(),
+          group.order().stream()
+              .map(key ->
+                  new SortKey(position.applyAsInt(key.column()), key.ascending(), key.nullsFirst()))
+              .toList());
     }
 
     WindowGroup windowGroupOf(RexOver over) {
@@ -307,19 +341,29 @@ final class WindowPlanner {
       return new WindowGroup(partition, order);
     }
 
-    PhysicalRel projectComputedColumns(PhysicalRel input, List<String> names) {
-      if (computedExpressions.size() == 0) {
+    /** Replaces the computed columns of earlier windows by those of this instance. */
+    PhysicalRel project(PhysicalRel input, List<String> names) {
+      if (computedExpressions.size() == 0 && input.types().size() == firstComputed) {
         return input;
       }
       List<Expression> expressions =
           ColumnReference.listOf(input.types().subList(0, inputColumnCount), 0);
+      names.subList(inputColumnCount, names.size()).clear();
+      for (Map.Entry<RexOver, Integer> result : results.entrySet()) {
+        int old = result.setValue(expressions.size());
+        names.add("w" + names.size());
+        expressions.add(new ColumnReference(old, input.types().get(old)));
+      }
       for (RexNode node : computedExpressions.values()) {
         names.add("$window" + (names.size() - inputColumnCount));
         expressions.add(rexTranslator.translate(node));
       }
       PlanNode node = new ExpressionStages(fragments).createProject(input.node(), expressions);
       fragments.recordDetail(node, new NodeDetail(names, input.estimate().rows(), List.of()));
-      return input.withNode(node, input.estimate());
+      return input
+          .withNode(node, input.estimate())
+          .withPlacement(
+              input.placement().remapColumns(column -> column < inputColumnCount ? column : -1));
     }
   }
 }
