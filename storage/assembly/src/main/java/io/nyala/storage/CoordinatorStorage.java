@@ -61,6 +61,7 @@ import io.nyala.storage.metastore.store.ScheduledQueryStore;
 import io.nyala.storage.metastore.transaction.ReaderTransactions;
 import io.nyala.storage.metastore.transaction.WriterTransactions;
 import io.nyala.storage.plain.ForeignFormat;
+import io.nyala.storage.plain.ManagedTableMigration;
 import io.nyala.storage.plain.PlainFormat;
 import io.nyala.storage.plain.PlainWrites;
 import io.nyala.storage.remote.table.RemoteFormat;
@@ -105,6 +106,7 @@ public final class CoordinatorStorage implements AutoCloseable {
   private final long listingMaxAgeMillis;
   private final RestCatalogs restCatalogs;
   private final FunctionStore functions;
+  private final ManagedTableMigration managedTables;
   private final ConnectorStore connectors;
   private final SplitPlanner splitPlanner;
   private final WriteTransactionService writeTransactions;
@@ -206,6 +208,7 @@ public final class CoordinatorStorage implements AutoCloseable {
         new DatabaseEditor(
             catalog.metastore(), hdfs, catalogEditor, catalog.listings()::invalidate);
     TableEditor tableEditor = new TableEditor(catalog.metastore(), InstantSource.system());
+    this.managedTables = new ManagedTableMigration(catalog.metastore(), tableEditor, locks);
     this.connectors = new ConnectorStore(catalog.metastore());
     this.functions = new FunctionStore(router, InstantSource.system());
     ParallelCalls parallel =
@@ -432,7 +435,8 @@ public final class CoordinatorStorage implements AutoCloseable {
             temporaryMetastore::removeUnusedDirectories,
             files.uploads()::removeUnused,
             interruptedChanges.outcomeNoteFiles()::purgeOldNotes,
-            catalog.metastore().constraints()::recover));
+            catalog.metastore().constraints()::recover,
+            managedTables::run));
     RuntimeException failure = null;
     for (Runnable step : steps) {
       try {

@@ -251,6 +251,31 @@ final class MetastoreVersionsTest {
         """);
   }
 
+  /** Release 0.3.0 has stored all tables without the keyword EXTERNAL in this form. */
+  @Test
+  void hiveRemovesTheFilesOfATableOfAnEarlierRelease() {
+    for (String name : List.of("earlier", "earlier_kept")) {
+      Table table = entry(name, TableKind.EXTERNAL_TABLE, null, "p");
+      table.putToParameters("TRANSLATED_TO_EXTERNAL", "TRUE");
+      table.putToParameters("external.table.purge", name.equals("earlier") ? "TRUE" : "false");
+      callAsHive(c -> c.create_table(table));
+    }
+    catalog.invalidateAll();
+    run("insert into shop.earlier values (1, 1)\ninsert into shop.earlier_kept values (2, 2)");
+    Path dropped = location("earlier");
+    Path kept = location("earlier_kept");
+
+    cluster.server.storage().recover();
+
+    run("select * from shop.earlier => [[1, 1]]");
+    callAsHive(c -> {
+      c.drop_table_with_environment_context("shop", "earlier", true, null);
+      c.drop_table_with_environment_context("shop", "earlier_kept", true, null);
+    });
+    assertThat(dropped).doesNotExist();
+    assertThat(kept).isNotEmptyDirectory();
+  }
+
   @Test
   void theScanFindsTheDirectoriesOfOtherEngines() {
     Table table = entry("unseen", TableKind.EXTERNAL_TABLE, files("scanned/table"), "p");

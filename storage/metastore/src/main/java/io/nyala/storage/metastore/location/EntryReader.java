@@ -29,6 +29,9 @@ record EntryReader(
       OwnedPaths paths = OwnedPaths.of(table);
       map.put(paths, tick);
       imports.request(paths, table);
+      if (table.isSetParameters() && table.getParameters().containsKey("TRANSLATED_TO_EXTERNAL")) {
+        map.translatedTables().add(paths.name());
+      }
     } catch (RuntimeException e) {
       putBroken(OwnedPaths.nameOf(table), e);
     }

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,10 +60,16 @@ public final class OwnerMap {
   private final AtomicLong ticks = new AtomicLong(EARLIER_TICK);
   private final NavigableMap<String, Set<DirectoryOwner>> byPath;
   private final Map<String, Map<String, Entry>> byDatabase = new HashMap<>();
+  private final Set<TableName> translatedTables = ConcurrentHashMap.newKeySet();
   private List<DirectoryOwner> tenantPaths = List.of();
 
   OwnerMap() {
     this(Comparator.naturalOrder());
+  }
+
+  /** Returns the tables that were read with TRANSLATED_TO_EXTERNAL. The caller removes them. */
+  public Set<TableName> translatedTables() {
+    return translatedTables;
   }
 
   /** Lets a test count the comparisons of paths. */
