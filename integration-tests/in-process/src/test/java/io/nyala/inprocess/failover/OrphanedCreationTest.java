@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.server.takeover.MovingClient;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.storage.metastore.cache.MetastoreCatalog;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.hive.service.rpc.thrift.TExecuteStatementReq;
 import org.apache.hive.service.rpc.thrift.TGetOperationStatusReq;
 import org.apache.hive.service.rpc.thrift.TOperationHandle;
 import org.apache.hive.service.rpc.thrift.TOperationState;
+import org.apache.hive.service.rpc.thrift.TStatus;
 import org.apache.thrift.TException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,17 +77,12 @@ final class OrphanedCreationTest {
     try (FreezableCoordinators pair = new FreezableCoordinators(data, policies)) {
       pair.run("create table source as select 2 a");
       MovingClient client = pair.openSession();
-      CompletableFuture<Boolean> frozen = pair.freezeAt("storage.commit.before-intent");
-      TExecuteStatementReq request = new TExecuteStatementReq(client.session, "create " + created);
-      CompletableFuture<Boolean> ended =
-          CompletableFuture.supplyAsync(() -> {
-            try {
-              MovingClient.assertSuccess(client.thrift.ExecuteStatement(request).getStatus());
-              return true;
-            } catch (TException e) {
-              throw new IllegalStateException(e);
-            }
-          });
+      CompletableFuture<Boolean> frozen =
+          pair.freezeAt(
+              created.startsWith("trans")
+                  ? "storage.transaction.before-moves"
+                  : "storage.commit.before-decision");
+      CompletableFuture<TStatus> ended = start(client, "create " + created);
       FreezableCoordinators.await(frozen);
 
       var other = pair.second.server.client(TestAccessControl.ADMIN, new TestAccessControl());
@@ -94,8 +93,78 @@ final class OrphanedCreationTest {
       assertThat(pair.run("show create table t")).doesNotContain("filled");
 
       pair.thaw(true);
-      FreezableCoordinators.await(ended);
+      MovingClient.assertSuccess(ended.get(1, TimeUnit.MINUTES));
       assertThat(other.ask("select a from t").text()).isEqualTo("[[2]]");
+    }
+  }
+
+  private static CompletableFuture<TStatus> start(MovingClient client, String sql) {
+    return CompletableFuture.supplyAsync(() -> {
+      try {
+        return client.thrift.ExecuteStatement(new TExecuteStatementReq(client.session, sql))
+            .getStatus();
+      } catch (TException e) {
+        throw new IllegalStateException(e);
+      }
+    });
+  }
+
+  @Test
+  void theMetastoreLacksTheTableWhileItsRowsAreWritten(@TempDir Path data, @TempDir Path policies)
+      throws Exception {
+    try (FreezableCoordinators pair = new FreezableCoordinators(data, policies)) {
+      pair.run("create table source as select 1 b, 2 a");
+      pair.run("export table source to 'file:%s/export'".formatted(data));
+      MovingClient client = pair.openSession();
+      MetastoreCatalog catalog = pair.second.server.storage().catalog().metastore();
+      List<String> statements =
+          List.of(
+              "create table t0 as select 2 a",
+              "create table t1 partitioned by (a) as select * from source",
+              "create transactional table t2 partitioned by (a) stored as orc as select * from source",
+              "create materialized view t3 disable rewrite as select a from source",
+              "import table t4 from 'file:%s/export'".formatted(data));
+      for (int i = 0; i < statements.size(); i++) {
+        CompletableFuture<Boolean> frozen = pair.freezeAt("storage.commit.before-staging");
+        CompletableFuture<TStatus> ended = start(client, statements.get(i));
+        FreezableCoordinators.await(frozen);
+
+        assertThat(catalog.loadTable(new TableName("default", "t" + i))).isNull();
+
+        pair.thaw(true);
+        MovingClient.assertSuccess(ended.get(1, TimeUnit.MINUTES));
+        catalog.invalidateAll();
+        assertThat(pair.run("select a from t" + i)).isEqualTo("[[2]]");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "if not exists"})
+  void aTableThatAppearsMeanwhileStaysAsItIs(
+      String clause, @TempDir Path data, @TempDir Path policies) throws Exception {
+    try (FreezableCoordinators pair = new FreezableCoordinators(data, policies)) {
+      MovingClient client = pair.openSession();
+      for (String other : List.of("t0 (a int)", "t1 as select 3 a")) {
+        String name = other.substring(0, 2);
+        CompletableFuture<Boolean> frozen = pair.freezeAt("storage.commit.before-staging");
+        CompletableFuture<TStatus> ended =
+            start(client, "create table %s %s as select 2 a".formatted(clause, name));
+        FreezableCoordinators.await(frozen);
+        pair.run("create table " + other);
+        String rows = pair.run("select a from " + name);
+
+        pair.thaw(true);
+
+        TStatus status = ended.get(1, TimeUnit.MINUTES);
+        if (clause.isEmpty()) {
+          assertThat(status.getErrorMessage()).contains("already exists");
+        } else {
+          MovingClient.assertSuccess(status);
+        }
+        pair.second.server.storage().catalog().metastore().invalidateAll();
+        assertThat(pair.run("select a from " + name)).isEqualTo(rows);
+      }
     }
   }
 

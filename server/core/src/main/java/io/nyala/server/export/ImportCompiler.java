@@ -184,7 +184,7 @@ final class ImportCompiler {
   private CompiledStatement compileImportIntoExistingTable(
       ImportSource source, QualifiedName name) {
     TableSnapshot found = context.snapshot().table(context.resolve(name)).orElseThrow();
-    if (found.parameters().containsKey(UnfilledTable.PARAMETER)) {
+    if (UnfilledTable.isMarked(found)) {
       context.require(AccessAction.UPDATE, found.name());
       return createImport(source, Optional.empty()).compileWaitForCreator(found);
     }

@@ -5,6 +5,7 @@ import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.write.CommitPoint;
+import io.nyala.server.write.NewTableWrite;
 import io.nyala.server.write.OpenTarget;
 import io.nyala.server.write.WriteRunner;
 import io.nyala.server.write.WriteRunner.Attempt;
@@ -132,7 +133,11 @@ final class TableImport {
           }
           // The commit is no proof of success, because empty partitions are added afterwards.
           ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
-          loadRowsInto(table, current -> current.authorizedLoadTarget(table.name()), cancellation);
+          loadRowsInto(
+              table,
+              current -> current.authorizedLoadTarget(table.name()),
+              _ -> requireEmptyTargetPartitions(table),
+              cancellation);
         });
   }
 
@@ -147,44 +152,77 @@ final class TableImport {
     return statementWithImportLock(
         name,
         cancellation -> {
-          TableCreationRollback rollback =
-              rollbacks.create(context.hdfsUser(name), context.access().queryId());
-          ChangeGate.current().recordAndAuthorize(rollback.describeProvisionalTable(definition));
-          runner
-              .limits()
-              .adopt(
-                  context,
-                  name,
-                  () -> definition.location().stream().toList(),
-                  () -> {
-                    boolean unused =
-                        cancellation.runUndoableChange(() ->
-                            editorFor(name).createTable(rollback.markUnfilled(definition), false));
-                  });
+          catalog.invalidate(name);
+          if (catalog.metastore().table(name).isPresent()) {
+            // The new plan loads into the table of the import for which this one has waited.
+            throw new NyalaException(
+                ErrorCode.STALE_SNAPSHOT,
+                "The table " + name + " was created during the import. Run the statement again");
+          }
+          NewTableWrite creation =
+              new NewTableWrite(
+                  catalog,
+                  scope,
+                  rollbacks.create(context.hdfsUser(name), context.access().queryId()),
+                  definition,
+                  /* isView= */ false,
+                  marked -> editorFor(name).createTable(marked, false));
           boolean succeeded = false;
           try {
-            TableSnapshot table =
-                catalog.metastore().table(name).orElseThrow(() -> HiveErrors.tableNotFound(name));
-            if (!isInPlace) {
-              addPartitionsWithoutFiles(table);
-              loadRowsInto(
-                  table, current -> current.require(AccessAction.CREATE, name), cancellation);
-            } else if (table.isPartitioned()) {
-              editorFor(name)
-                  .addPartitionsAtomically(table, toNewPartitions(source.partitions()), false);
+            if (isInPlace || creation.findsFiles() || TemporaryMetastore.isTemporary(name)) {
+              createAndLoad(creation, definition, isInPlace, cancellation);
+            } else {
+              loadAndCreate(creation, cancellation);
             }
-            rollback.publish(name);
+            creation.publish();
             succeeded = true;
           } finally {
             if (hasRowsOfOtherWriters) {
-              rollback.publish(name);
+              creation.publish();
             }
-            mayHaveLeftChanges =
-                succeeded
-                    || hasRowsOfOtherWriters
-                    || !rollback.undo(name, definition.location().isPresent());
+            mayHaveLeftChanges = succeeded || hasRowsOfOtherWriters || !creation.undo();
           }
         });
+  }
+
+  /** Creates the table first, so that the files in its directory can be adopted or checked. */
+  private void createAndLoad(
+      NewTableWrite creation,
+      NewTable definition,
+      boolean isInPlace,
+      CancellationToken cancellation) {
+    TableName name = definition.name();
+    runner
+        .limits()
+        .adopt(
+            context,
+            name,
+            () -> definition.location().stream().toList(),
+            () -> creation.create(cancellation));
+    TableSnapshot table = NewTableWrite.load(catalog, name);
+    if (!isInPlace) {
+      addPartitionsWithoutFiles(table);
+      loadRowsInto(
+          table,
+          current -> current.require(AccessAction.CREATE, name),
+          _ -> requireEmptyTargetPartitions(table),
+          cancellation);
+    } else if (table.isPartitioned()) {
+      editorFor(name).addPartitionsAtomically(table, toNewPartitions(source.partitions()), false);
+    }
+  }
+
+  private void loadAndCreate(NewTableWrite creation, CancellationToken cancellation) {
+    TableSnapshot draft = creation.draft();
+    loadRowsInto(
+        draft,
+        current -> current.require(AccessAction.CREATE, draft.name()),
+        open ->
+            open.beforeCommit(() -> {
+              creation.createDrafted(draft, cancellation);
+              addPartitionsWithoutFiles(draft);
+            }),
+        cancellation);
   }
 
   /** Completes a new table before the commit, which then decides the outcome of the statement. */
@@ -207,18 +245,19 @@ final class TableImport {
   private void loadRowsInto(
       TableSnapshot table,
       Consumer<StatementContext> authorizeTarget,
+      Consumer<OpenTarget> preparation,
       CancellationToken cancellation) {
     WriteTarget target =
         new WriteTarget(table, context.access().queryId(), WriteTarget.Mode.FILL)
             .withMissingTags(
                 () -> source.missingTags(table.name(), new TableTags(table.parameters())));
-    List<PartitionSnapshot> partitions = new ArrayList<>();
+    List<PartitionSnapshot> partitions = List.copyOf(targetPartitions(table).values());
     TargetFill fill =
         new TargetFill(
             target,
             open -> {
               open.addPrivilegeCheck(source.privilegeCheck(authorizeTarget));
-              partitions.addAll(requireEmptyTargetPartitions(table));
+              preparation.accept(open);
               rewriteQuery.ifPresentOrElse(
                   query -> query.fill(open, partitions.size(), cancellation),
                   () -> open.add(copyFiles(table, open, cancellation), List.of()));
@@ -242,22 +281,13 @@ final class TableImport {
   /**
    * Checks that the partitions to fill have no files. Also checks the directories of partitions
    * that do not exist, because dropping a partition of an external table keeps its files.
-   *
-   * @return the partitions to fill, whether they exist or not
    */
-  private List<PartitionSnapshot> requireEmptyTargetPartitions(TableSnapshot table) {
+  private void requireEmptyTargetPartitions(TableSnapshot table) {
     catalog.invalidate(table);
     QuerySnapshot current =
         catalog.openSnapshot(TemporaryNames.INTERNAL, context.hdfsUser(table.name()));
     try {
-      Map<String, PartitionSnapshot> targets = new LinkedHashMap<>();
-      for (PartitionSnapshot partition : source.partitions()) {
-        String name = PartitionNames.canonicalName(table, partition);
-        String location = table.location() + (name.isEmpty() ? "" : "/" + name);
-        targets.put(
-            name,
-            new PartitionSnapshot(name, partition.values(), location, table.storage(), Map.of()));
-      }
+      Map<String, PartitionSnapshot> targets = targetPartitions(table);
       List<PartitionSnapshot> checked = new ArrayList<>(targets.values());
       checked.addAll(
           current.partitionsWhere(
@@ -270,10 +300,22 @@ final class TableImport {
           throw notEmptyError(table, checked.get(i));
         }
       }
-      return List.copyOf(targets.values());
     } finally {
       current.endReadTransaction();
     }
+  }
+
+  /** Returns the partitions to fill by their names, whether they exist or not. */
+  private Map<String, PartitionSnapshot> targetPartitions(TableSnapshot table) {
+    Map<String, PartitionSnapshot> targets = new LinkedHashMap<>();
+    for (PartitionSnapshot partition : source.partitions()) {
+      String name = PartitionNames.canonicalName(table, partition);
+      String location = table.location() + (name.isEmpty() ? "" : "/" + name);
+      targets.put(
+          name,
+          new PartitionSnapshot(name, partition.values(), location, table.storage(), Map.of()));
+    }
+    return targets;
   }
 
   private NyalaException notEmptyError(TableSnapshot table, PartitionSnapshot partition) {

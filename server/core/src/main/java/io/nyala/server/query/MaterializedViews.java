@@ -28,6 +28,7 @@ import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.server.statement.StatementScope;
+import io.nyala.server.write.NewTableWrite;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.Materialization.Authors;
 import io.nyala.spi.catalog.Materialization.Build;
@@ -183,6 +184,14 @@ final class MaterializedViews {
       CreateMaterializedView create,
       MaterializedViewAnalysis analysis,
       WriteSource source) {
+    for (TableName read : analysis.sources().tables()) {
+      // The metastore stores a reference to each source table.
+      writes
+          .catalog()
+          .metastore()
+          .externalCatalogs()
+          .requireInMetastore(read.database(), "A materialized view over " + read);
+    }
     boolean mayChangeSources =
         MaterializedViewTrust.of(source.context())
             .mayChange(storageTable.owner(), analysis.sources().tables());
@@ -196,9 +205,16 @@ final class MaterializedViews {
     String hdfsUser = source.snapshot().hdfsUser(storageTable.name());
     return writes
         .createAndFill(
-            storageTable,
-            rollbacks.create(hdfsUser, source.queryId()),
-            marked -> store.create(marked, definition, create.definition().ifNotExists(), hdfsUser),
+            storageTable.name(),
+            () ->
+                new NewTableWrite(
+                    writes.catalog(),
+                    source.scope(),
+                    rollbacks.create(hdfsUser, source.queryId()),
+                    storageTable,
+                    /* isView= */ true,
+                    marked -> store.create(marked, definition, hdfsUser)),
+            create.definition().ifNotExists(),
             cancellation ->
                 recordBuild(
                     storageTable.name(),
@@ -209,7 +225,7 @@ final class MaterializedViews {
             source)
         .rehearsedAs(() ->
             writes.rehearseCreation(
-                storageTable, () -> store.create(storageTable, definition, false, ""), source));
+                storageTable, () -> store.create(storageTable, definition, ""), source));
   }
 
   private CompiledStatement compileRebuild(

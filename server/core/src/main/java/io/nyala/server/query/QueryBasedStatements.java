@@ -55,6 +55,7 @@ import io.nyala.server.statement.StatementScope;
 import io.nyala.server.statement.StatementSection;
 import io.nyala.server.statement.StatementSession;
 import io.nyala.server.upload.StatementUpload;
+import io.nyala.server.write.NewTableWrite;
 import io.nyala.server.write.WriteRunner;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableKind;
@@ -598,9 +599,16 @@ final class QueryBasedStatements {
     String hdfsUser = context.hdfsUser(table.name());
     return writes
         .createAndFill(
-            table,
-            commits.rollbacks().create(hdfsUser, source.queryId()),
-            marked -> editor.asUser(hdfsUser).createTable(marked, create.table().ifNotExists()),
+            table.name(),
+            () ->
+                new NewTableWrite(
+                    catalog,
+                    scope,
+                    commits.rollbacks().create(hdfsUser, source.queryId()),
+                    table,
+                    /* isView= */ false,
+                    marked -> editor.asUser(hdfsUser).createTable(marked, false)),
+            create.table().ifNotExists(),
             unused ->
                 catalogStatements
                     .tableStatements()

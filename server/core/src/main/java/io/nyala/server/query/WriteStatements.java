@@ -15,6 +15,7 @@ import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.write.CommitPoint;
 import io.nyala.server.write.NewFileSettings;
+import io.nyala.server.write.NewTableWrite;
 import io.nyala.server.write.OpenTarget;
 import io.nyala.server.write.WriteRunner;
 import io.nyala.server.write.WriteRunner.Attempt;
@@ -29,12 +30,10 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.spi.session.ChangeGate;
 import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.storage.avro.schema.AvroWriteSchema;
 import io.nyala.storage.commit.DirectoryTarget;
-import io.nyala.storage.commit.TableCreationRollback;
 import io.nyala.storage.commit.log.CommitLog;
 import io.nyala.storage.commit.log.NeededWrites;
 import io.nyala.storage.format.SerdeClasses;
@@ -54,7 +53,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Creates the executable statements that write the rows of queries. */
@@ -443,45 +441,39 @@ record WriteStatements(
   }
 
   /**
-   * Returns a statement that creates a table and writes its rows. If the write fails, the statement
-   * drops the table. The intent to create the table is recorded first, so that another coordinator
-   * can drop the table if this one fails.
+   * Returns a statement that creates a table with its rows. If the commit fails, the statement
+   * drops the table.
    *
-   * @param rollback drops the new table; accesses HDFS as the statement's user
-   * @param create creates the table. Returns false if a table of this name exists and the statement
-   *     says IF NOT EXISTS
    * @param afterWrite runs after the rows were written
    */
   CompiledStatement createAndFill(
-      NewTable newTable,
-      TableCreationRollback rollback,
-      Predicate<NewTable> create,
+      TableName name,
+      Supplier<NewTableWrite> creations,
+      boolean ifNotExists,
       Consumer<CancellationToken> afterWrite,
       WriteSource source) {
     return retryableStatement(
         runner.privilegeCheck(List.of(source)),
         (cancellation, commitPoint) -> {
-          ChangeGate.current().recordAndAuthorize(rollback.describeProvisionalTable(newTable));
-          if (!cancellation.runUndoableChange(() -> create.test(rollback.markUnfilled(newTable)))) {
-            return 0;
-          }
+          NewTableWrite creation = creations.get();
           boolean succeeded = false;
           try {
-            if (TemporaryMetastore.isTemporary(newTable.name())) {
-              boolean unused =
-                  encryptionOf(newTable.name(), source).moveToZoneOf(source.snapshot(), () -> true);
-            }
-            TableSnapshot table = loadCreatedTable(newTable.name());
-            boolean overwrite = hasFiles(table, source.snapshot().hdfsUser(table.name()));
-            WriteTarget target = new WriteTarget(table, source.queryId(), Mode.ofInsert(overwrite));
-            long rows =
-                runner.write(List.of(new PlannedWrite(target, source)), cancellation, commitPoint);
+            PlannedWrite write =
+                TemporaryMetastore.isTemporary(name)
+                    ? planTemporaryFill(creation.create(cancellation).name(), source)
+                    : planFill(creation, source, cancellation);
+            long rows = runner.write(List.of(write), cancellation, commitPoint);
             afterWrite.accept(cancellation);
-            rollback.publish(newTable.name());
+            creation.publish();
             succeeded = true;
             return rows;
+          } catch (NyalaException e) {
+            if (ifNotExists && e.code() == ErrorCode.TABLE_EXISTS && !creation.isCreated()) {
+              return 0;
+            }
+            throw e;
           } finally {
-            if (!succeeded && !rollback.undo(newTable.name(), newTable.location().isPresent())) {
+            if (!succeeded && !creation.undo()) {
               // The table could not be dropped. Mark the commit point as passed, which prevents a
               // retry of the statement. A retry would mistake the leftover table for another user's
               // table.
@@ -489,6 +481,25 @@ record WriteStatements(
             }
           }
         });
+  }
+
+  private static PlannedWrite planFill(
+      NewTableWrite creation, WriteSource source, CancellationToken cancellation) {
+    TableSnapshot draft = creation.draft();
+    return new PlannedWrite(
+        new WriteTarget(draft, source.queryId(), Mode.ofInsert(creation.findsFiles())),
+        source,
+        Optional.empty(),
+        open -> open.beforeCommit(() -> creation.createDrafted(draft, cancellation)));
+  }
+
+  /** A temporary table exists before its query runs, because the query decides on its directory. */
+  private PlannedWrite planTemporaryFill(TableName name, WriteSource source) {
+    boolean _ = encryptionOf(name, source).moveToZoneOf(source.snapshot(), () -> true);
+    TableSnapshot table = NewTableWrite.load(catalog, name);
+    boolean overwrite = hasFiles(table, source.snapshot().hdfsUser(name));
+    return new PlannedWrite(
+        new WriteTarget(table, source.queryId(), Mode.ofInsert(overwrite)), source);
   }
 
   /**
@@ -504,23 +515,6 @@ record WriteStatements(
     } finally {
       snapshot.endReadTransaction();
     }
-  }
-
-  private TableSnapshot loadCreatedTable(TableName name) {
-    QuerySnapshot snapshot = catalog.openSnapshot();
-    try {
-      return snapshot.table(name).orElseThrow(() -> droppedAfterCreationError(name));
-    } finally {
-      snapshot.endReadTransaction();
-    }
-  }
-
-  private static NyalaException droppedAfterCreationError(TableName name) {
-    return new NyalaException(
-        ErrorCode.METASTORE_ERROR,
-        "Cannot write to the new table "
-            + name
-            + ": it was dropped right after this statement created it. Run the statement again");
   }
 
   static CompiledStatement retryableStatement(PrivilegeCheck privilegeCheck, WriteAction action) {
@@ -562,15 +556,14 @@ record WriteStatements(
   }
 
   /** Adds a table to the overlay of a rehearsal, and plans the query that would fill it. */
-  void rehearseCreation(NewTable newTable, Supplier<Boolean> create, WriteSource source) {
-    if (create.get()) {
-      try {
-        TableSnapshot table = loadCreatedTable(newTable.name());
-        runner.rehearse(new WriteTarget(table, source.queryId(), Mode.APPEND), source);
-      } catch (NyalaException e) {
-        editor.dropKeepingFiles(newTable.name());
-        throw e;
-      }
+  void rehearseCreation(NewTable newTable, Runnable create, WriteSource source) {
+    create.run();
+    try {
+      TableSnapshot table = NewTableWrite.load(catalog, newTable.name());
+      runner.rehearse(new WriteTarget(table, source.queryId(), Mode.APPEND), source);
+    } catch (NyalaException e) {
+      editor.dropKeepingFiles(newTable.name());
+      throw e;
     }
   }
 }

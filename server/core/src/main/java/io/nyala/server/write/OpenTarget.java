@@ -23,6 +23,7 @@ public final class OpenTarget {
   private final StorageLimits.Meter meter;
   private final List<Runnable> privilegeChecks = new ArrayList<>();
   private TableWrite.Rows rows = new TableWrite.Rows(0, Map.of(), List.of());
+  private Runnable beforeCommit = () -> {};
   private FileTotals written = FileTotals.ZERO;
 
   /**
@@ -62,6 +63,15 @@ public final class OpenTarget {
   /** Adds a check that runs when the rows are added, and again before the commit. */
   public void addPrivilegeCheck(Runnable check) {
     privilegeChecks.add(check);
+  }
+
+  /** Sets a step that runs when all files are staged, and all privileges and limits are checked. */
+  public void beforeCommit(Runnable step) {
+    beforeCommit = step;
+  }
+
+  void runBeforeCommit() {
+    beforeCommit.run();
   }
 
   /**

@@ -154,6 +154,7 @@ public final class WriteRunner {
       }
       meter.reserve();
       prepare(writes, opened, attempt);
+      opened.forEach(OpenTarget::runBeforeCommit);
       if (!protocol.isOptimistic()) {
         attempt.commitPoint().markPassed();
       }
@@ -161,11 +162,10 @@ public final class WriteRunner {
           .filter(open -> !open.write().commitsTags() && !open.write().publishesBeforeCommit())
           .forEach(open -> addTags(open.target(), attempt));
       ChangeGate.current().setRowCountOfNextCommit(rows);
-      meter.commit(
-          () ->
-              writes
-                  .get(0)
-                  .commitWith(writes.subList(1, writes.size()), attempt.commitPoint()::markPassed));
+      meter.commit(() ->
+          writes
+              .get(0)
+              .commitWith(writes.subList(1, writes.size()), attempt.commitPoint()::markPassed));
       writes.forEach(write -> write.logLines().forEach(attempt.scope().listener()::log));
       return opened;
     } finally {

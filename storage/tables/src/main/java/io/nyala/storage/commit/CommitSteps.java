@@ -25,6 +25,7 @@ import io.nyala.storage.marks.MarkLog;
 import io.nyala.storage.metastore.source.TemporaryMetastore;
 import io.nyala.storage.metastore.statistics.StatisticsDelta;
 import io.nyala.storage.snapshot.QuerySnapshot;
+import io.nyala.storage.snapshot.UnfilledTable;
 import java.nio.file.NoSuchFileException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -222,6 +223,7 @@ public final class CommitSteps {
    */
   void requireNotMoved(TableSnapshot table, String hdfsUser) {
     if (!DirectoryTarget.isDirectoryTarget(table.name())
+        && !UnfilledTable.isMarked(table)
         && hdfs.asUser(hdfsUser).statusOrNull(hdfs.qualify(table.location())) == null
         && !catalog
             .currentTable(table.name())
@@ -471,8 +473,8 @@ public final class CommitSteps {
     for (TableChange change : record.tables()) {
       if (catalog
               .currentTable(change.table())
-              .filter(table -> !isTargetOf(change, table))
-              .isPresent()
+              .map(table -> !isTargetOf(change, table))
+              .orElseGet(() -> StagingPlan.isStagedBesideTable(change))
           && !isTargetDropped(record, change, hdfs.asUser(record.hdfsUser()))) {
         throw new NyalaException(
             ErrorCode.STORAGE_ERROR,
@@ -480,7 +482,7 @@ public final class CommitSteps {
                 + record.queryId()
                 + " can only be aborted, because table "
                 + change.table()
-                + " was replaced or relocated meanwhile",
+                + " was dropped, replaced or relocated meanwhile",
             new ConcurrentModificationException());
       }
     }

@@ -11,6 +11,7 @@ import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.PartitionDirectory;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
+import io.nyala.storage.snapshot.UnfilledTable;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +46,9 @@ public record PartitionDestinations(MetastoreCatalog metastore, TableSnapshot ta
    *     UPDATE, DELETE and MERGE do
    */
   public Map<String, String> customLocations(String prefix, boolean changesRows) {
-    if (!table.isPartitioned() || DirectoryTarget.isDirectoryTarget(table.name())) {
+    if (!table.isPartitioned()
+        || DirectoryTarget.isDirectoryTarget(table.name())
+        || UnfilledTable.isMarked(table)) {
       return Map.of();
     }
     Map<String, String> locations = new HashMap<>();

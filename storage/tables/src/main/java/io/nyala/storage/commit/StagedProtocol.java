@@ -18,6 +18,7 @@ import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
+import io.nyala.storage.snapshot.UnfilledTable;
 import io.nyala.storage.write.FileTotals;
 import io.nyala.storage.write.TableWrite;
 import io.nyala.storage.write.WriteProtocol;
@@ -161,6 +162,9 @@ public abstract class StagedProtocol implements WriteProtocol {
       catalog.invalidate(table); // The statement's own snapshot is older than its lock.
       QuerySnapshot current = catalog.openSnapshot(TemporaryNames.INTERNAL, hdfsUser);
       try {
+        if (UnfilledTable.isMarked(table) && current.table(table.name()).isEmpty()) {
+          return FileTotals.ZERO;
+        }
         Predicate<String> isReplaced = replacedPartitions(index);
         List<PartitionSnapshot> partitions =
             table.isPartitioned()

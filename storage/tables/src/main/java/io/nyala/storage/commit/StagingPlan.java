@@ -12,6 +12,7 @@ import io.nyala.storage.filesystem.StagingPaths;
 import io.nyala.storage.hdfs.DirectoryTraits;
 import io.nyala.storage.hdfs.FileCopies;
 import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.snapshot.UnfilledTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -49,6 +50,13 @@ final class StagingPlan {
   private TableChange intendedChange(Target target) {
     Path table = hdfs.qualify(target.table().location());
     Path parent = traits.stagingParent(table, hdfs.qualify(target.directory())).orElse(table);
+    // The metastore creates the directory of a new table, with the permissions that the site wants.
+    while (UnfilledTable.isMarked(target.table())
+        && !hdfs.isObjectStore(parent)
+        && !parent.isRoot()
+        && hdfs.statusOrNull(parent) == null) {
+      parent = parent.getParent();
+    }
     String query = StagingPaths.toFileNamePart(target.queryId());
     // With impersonation, a shared parent would belong to one user, and others could not write to
     // it.
@@ -103,6 +111,15 @@ final class StagingPlan {
             !partition.name().isEmpty()
                 && (partition.location() + "/").startsWith(parent + "/")
                 && !partition.location().equals(parent + "/" + partition.name()));
+  }
+
+  /** Returns whether the staged files outlast a drop of their table, as those of a new table do. */
+  static boolean isStagedBesideTable(TableChange change) {
+    Path parent = new Path(change.stagingLocation()).getParent();
+    int depth = parent.depth() - (parent.getName().equals(StagingPaths.DIRECTORY_PREFIX) ? 1 : 0);
+    return !change.partitions().isEmpty()
+        && change.partitions().stream()
+            .allMatch(each -> new Path(each.location()).depth() - each.values().size() > depth);
   }
 
   /** Returns whether a change of a commit decision comes from {@link #withHeldFiles}. */

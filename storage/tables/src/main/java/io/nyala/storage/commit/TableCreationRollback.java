@@ -3,6 +3,7 @@ package io.nyala.storage.commit;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep;
@@ -11,6 +12,7 @@ import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.UserFiles;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.TableEditor;
+import io.nyala.storage.metastore.model.MetastoreVersion;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.source.TemporaryMetastore;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
@@ -19,7 +21,6 @@ import io.nyala.storage.snapshot.UnfilledTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,14 +85,38 @@ public final class TableCreationRollback {
         Boolean.toString(table.location().isPresent()));
   }
 
-  /** Returns the definition with the mark that closes the table until {@link #publish}. */
-  public NewTable markUnfilled(NewTable table) {
+  /**
+   * Returns the definition with its directory, and with the mark that closes the table until {@link
+   * #publish}.
+   */
+  public NewTable markUnfilled(NewTable table, boolean isView) {
     if (TemporaryMetastore.isTemporary(table.name())) {
       return table;
     }
-    Map<String, String> parameters = new HashMap<>(table.parameters());
+    Map<String, String> parameters = editor.parametersOf(table);
     parameters.put(UnfilledTable.PARAMETER, queryId);
-    return table.withParameters(parameters);
+    return table
+        .withParameters(parameters)
+        .withLocation(hdfs.qualify(locationOf(table, isView)).toString());
+  }
+
+  private String locationOf(NewTable table, boolean isView) {
+    boolean isInManagedWarehouse =
+        TransactionalType.of(table.parameters()) != TransactionalType.NONE
+            || (isView
+                && !hdfs.isImpersonating()
+                && !catalog.metastore().version().isBefore(MetastoreVersion.HIVE_4));
+    return table
+        .location()
+        .orElseGet(() ->
+            isInManagedWarehouse
+                ? editor.managedLocation(table.name())
+                : editor.defaultLocation(table.name()));
+  }
+
+  /** Ends the unfinished drops of the name, whose files the new table must not find. */
+  public void finishDrops(TableName name) {
+    editor.finishDrops(name);
   }
 
   /** Opens the table to other statements. Does nothing if it lacks the mark of this statement. */

@@ -26,6 +26,7 @@ import io.nyala.storage.commit.log.FormatChange;
 import io.nyala.storage.commit.log.NeededWrites;
 import io.nyala.storage.commit.log.PendingCommits;
 import io.nyala.storage.metastore.cache.CachedTable;
+import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.VisibleWrites;
 import io.nyala.storage.metastore.source.TemporaryMetastore;
 import io.nyala.storage.metastore.transaction.ReaderTransactions;
@@ -79,6 +80,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
   private final IdentityHashMap<TableReads, PinnedTables> pinnedKinds = new IdentityHashMap<>();
   private ReaderTransactions.@Nullable ReadSnapshot readTransaction;
   private @Nullable UserIdentity queryUser;
+  private @Nullable CachedTable draft;
 
   /**
    * A {@code System.nanoTime()} value taken after {@link #readTransaction} began. Every transaction
@@ -141,11 +143,25 @@ public final class QuerySnapshot implements CatalogSnapshot {
    * names are guessed.
    */
   private Optional<CachedTable> lookUpTable(TableName name) {
+    if (isDraft(name)) {
+      return Optional.ofNullable(draft);
+    }
     return TemporaryMetastore.isTemporary(name) && !temporaryNames.belongsToSession(name)
         ? Optional.empty()
         : queryUser == null
             ? catalog.metastore().cachedTable(name)
             : catalog.metastore().cachedTable(name, openedNanos);
+  }
+
+  /** Shows a table that does not exist yet to this statement, which can then stage its files. */
+  public TableSnapshot addDraft(NewTable table) {
+    draft = catalog.metastore().draftOf(table);
+    pinnedTables.remove(table.name());
+    return table(table.name()).orElseThrow();
+  }
+
+  private boolean isDraft(TableName name) {
+    return draft != null && draft.snapshot().name().equals(name);
   }
 
   /** Sets the user who runs the query. Some system tables compute their rows for this user. */
@@ -214,6 +230,9 @@ public final class QuerySnapshot implements CatalogSnapshot {
 
   @Override
   public List<PartitionId> partitionIds(TableSnapshot table) {
+    if (table.isPartitioned() && isDraft(table.name())) {
+      return List.of();
+    }
     if (table.isPartitioned()
         && table.has(TableCapability.METASTORE_TRANSACTIONS)
         && !pinnedTable(table).hasLoadedPartitions()) {

@@ -5,8 +5,9 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 
 /**
- * Marks a table that CREATE TABLE AS, CREATE MATERIALIZED VIEW or IMPORT is still filling. Other
- * statements would take it for an empty table, so they can neither use its rows nor rename it.
+ * Marks the table of a CREATE TABLE AS, CREATE MATERIALIZED VIEW or IMPORT. The statement stages
+ * its files for a {@link QuerySnapshot#addDraft draft}, creates the table just before the commit,
+ * and then removes the mark. Until then, other statements can neither use its rows nor rename it.
  */
 public final class UnfilledTable {
   /** The table parameter that holds the id of the creating statement. */
@@ -14,9 +15,13 @@ public final class UnfilledTable {
 
   private UnfilledTable() {}
 
+  public static boolean isMarked(TableSnapshot table) {
+    return table.parameters().containsKey(PARAMETER);
+  }
+
   /** The code of the error makes a statement load the table again, in case the mark is gone. */
   public static void requireFilled(TableSnapshot table) {
-    if (table.parameters().containsKey(PARAMETER)) {
+    if (isMarked(table)) {
       throw new NyalaException(
           ErrorCode.STALE_SNAPSHOT,
           "Table %s is still being created. Try again when its statement has ended. If that statement has failed, drop the table"

@@ -425,7 +425,7 @@ public final class AlterStatements {
     tables
         .change(NotSkewed.class, "ALTER TABLE … NOT SKEWED", "alter table u not skewed")
         .allowUnderImpersonation()
-        .handle(storageChanges.applying(StorageDescriptorEditor::clearSkew));
+        .handle(storageChanges.applying(storage -> storage.setSkew(List.of(), List.of(), false)));
     tables
         .change(
             NotStoredAsDirectories.class,

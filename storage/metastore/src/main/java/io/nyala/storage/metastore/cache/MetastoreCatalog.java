@@ -474,6 +474,13 @@ public final class MetastoreCatalog implements AutoCloseable {
         .isPresent();
   }
 
+  /** Returns the entry that a new table will have. Neither the metastore nor the cache gets it. */
+  public CachedTable draftOf(NewTable table) {
+    Table entry =
+        MetastoreObjects.toMetastoreTable(table, TableKind.MANAGED_TABLE, table.parameters());
+    return toCacheEntry(table.name(), entry, null, System.nanoTime());
+  }
+
   private CachedTable toCacheEntry(
       TableName name, Table table, @Nullable CachedTable cached, long loadStartNanos) {
     Map<String, String> storedTypes = AvroTableColumns.storedTypes(table);

@@ -114,11 +114,7 @@ public final class CatalogEditor {
   public boolean createTable(NewTable newTable, boolean ifNotExists) {
     boolean transactional = TransactionalType.of(newTable.parameters()) != TransactionalType.NONE;
     boolean managed = transactional || (!newTable.external() && isStoredAsManaged(newTable));
-    Map<String, String> parameters = new HashMap<>(newTable.parameters());
-    // Earlier versions ignore this property, and assume the first hash function.
-    boolean hasOldHash =
-        newTable.buckets().isPresent() && catalog.version().isBefore(MetastoreVersion.HIVE_3);
-    parameters.putIfAbsent("bucketing_version", hasOldHash ? "1" : "2");
+    Map<String, String> parameters = parametersOf(newTable);
     if (!managed) {
       parameters.put(EXTERNAL_PARAMETER, "TRUE");
     }
@@ -138,6 +134,16 @@ public final class CatalogEditor {
             : createWithDirectory(table, ifNotExists);
     catalog.invalidate(newTable.name());
     return wasCreated;
+  }
+
+  /** Returns the parameters of a new table, with the hash function of its buckets. */
+  public Map<String, String> parametersOf(NewTable table) {
+    Map<String, String> parameters = new HashMap<>(table.parameters());
+    // Earlier versions ignore this property, and assume the first hash function.
+    boolean hasOldHash =
+        table.buckets().isPresent() && catalog.version().isBefore(MetastoreVersion.HIVE_3);
+    parameters.putIfAbsent("bucketing_version", hasOldHash ? "1" : "2");
+    return parameters;
   }
 
   private boolean isStoredAsManaged(NewTable table) {

@@ -9,7 +9,6 @@ import io.nyala.storage.metastore.cache.MetastoreCatalog;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.NewTable;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -59,20 +58,10 @@ public record MaterializedViewStore(MetastoreCatalog catalog, CatalogEditor edit
    *
    * @param hdfsUser the impersonated user who creates the view's directory; empty for Nyala's
    *     service user
-   * @return false if a table of this name exists already and {@code ifNotExists} is true
    * @throws NyalaException TABLE_EXISTS
    */
-  public boolean create(
-      NewTable newView, Definition definition, boolean ifNotExists, String hdfsUser) {
-    for (TableName source : definition.sources()) {
-      // The metastore stores a reference to each source table, so a source table cannot be in an
-      // external catalog.
-      catalog
-          .externalCatalogs()
-          .requireInMetastore(source.database(), "A materialized view over " + source);
-    }
-    Map<String, String> parameters = new HashMap<>(newView.parameters());
-    parameters.putIfAbsent("bucketing_version", "2");
+  public void create(NewTable newView, Definition definition, String hdfsUser) {
+    Map<String, String> parameters = editor.parametersOf(newView);
     Table view =
         MetastoreObjects.toMetastoreTable(newView, TableKind.MATERIALIZED_VIEW, parameters);
     view.setViewOriginalText(definition.originalText());
@@ -81,9 +70,8 @@ public record MaterializedViewStore(MetastoreCatalog catalog, CatalogEditor edit
     view.setCreationMetadata(
         creationMetadata(
             newView.name(), definition.protectsSources() ? definition.sources() : List.of()));
-    boolean wasCreated = editor.asUser(hdfsUser).createWithDirectory(view, ifNotExists);
+    editor.asUser(hdfsUser).createWithDirectory(view, false);
     catalog.invalidate(newView.name());
-    return wasCreated;
   }
 
   private CreationMetadata creationMetadata(TableName view, List<TableName> sourceTableNames) {

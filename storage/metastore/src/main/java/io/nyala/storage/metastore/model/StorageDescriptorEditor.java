@@ -110,10 +110,6 @@ public final class StorageDescriptorEditor {
     locations.forEach(descriptor.getSkewedInfo()::putToSkewedColValueLocationMaps);
   }
 
-  public void clearSkew() {
-    setSkew(List.of(), List.of(), false);
-  }
-
   public void clearStoredAsDirectories() {
     descriptor.setStoredAsSubDirectories(false);
   }
