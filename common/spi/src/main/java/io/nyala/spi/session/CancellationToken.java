@@ -38,6 +38,8 @@ public final class CancellationToken {
   private @Nullable NyalaException deferredReason;
 
   private boolean cancellationPrevented;
+
+  private boolean hasCommittedStep;
   private volatile boolean externalChangeStarted;
 
   public CancellationToken() {
@@ -87,7 +89,7 @@ public final class CancellationToken {
       if (reason != null) {
         return true;
       }
-      reason = cancelReason;
+      reason = hasCommittedStep ? partlyDone(cancelReason) : cancelReason;
       toRun = List.copyOf(interrupters);
       interrupters.clear();
     }
@@ -110,9 +112,34 @@ public final class CancellationToken {
   }
 
   /**
+   * Like {@link #allowCancellation}, after a commit of a statement that has several. From now on, a
+   * cancellation has the reason OUTCOME_UNKNOWN, because the statement is not without effect.
+   */
+  public void finishCommittedStep() {
+    synchronized (lock) {
+      hasCommittedStep = true;
+    }
+    allowCancellation();
+  }
+
+  /** Returns whether a cancellation has arrived during a step that cannot be cancelled. */
+  public boolean hasDeferredCancellation() {
+    synchronized (lock) {
+      return deferredReason != null;
+    }
+  }
+
+  private static NyalaException partlyDone(NyalaException cause) {
+    return new NyalaException(
+        ErrorCode.OUTCOME_UNKNOWN,
+        cause.getMessage()
+            + ", but the statement had committed a part of its work, which stays. Run it again to continue",
+        cause);
+  }
+
+  /**
    * Undoes {@link #preventCancellation}. Call this method after a commit has failed without
-   * changing anything, or between two commits of one statement. A cancellation that arrived in the
-   * meantime takes effect now.
+   * changing anything. A cancellation that arrived in the meantime takes effect now.
    */
   public void allowCancellation() {
     NyalaException deferred;

@@ -212,7 +212,8 @@ final class LandingTest {
             .client(TestAccessControl.ADMIN, new TestAccessControl())
             .compile(land("twelve", 4, target));
 
-    assertThatThrownBy(() -> landing.run(rows -> {}, cancellation)).hasMessageContaining("killed");
+    assertThatThrownBy(() -> landing.run(rows -> {}, cancellation))
+        .hasMessageContainingAll("killed", "committed a part");
     assertThat(run("select count(*) between 1 and 4 from " + target)).isEqualTo("[[true]]");
     run(land("twelve", 12, target));
     assertAllTwelve(target);

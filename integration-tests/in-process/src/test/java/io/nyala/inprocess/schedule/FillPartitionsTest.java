@@ -112,7 +112,7 @@ final class FillPartitionsTest {
     CompiledStatement statement = admin.compile(fill("every day from '2026-01-01'", table, "1"));
 
     assertThatThrownBy(() -> statement.run(batch -> {}, cancellation))
-        .hasMessageContaining("killed");
+        .hasMessageContainingAll("killed", "committed a part");
     assertThat(rows(table)).isEqualTo("[[01, 1]]");
   }
 

@@ -164,7 +164,7 @@ record SweepJudge(
         return rule + " until recovery: " + differences(isDone, atOnce);
       }
     } else if (fault.mode().isDelay()) {
-      if (!told.error().contains("may still take effect")) {
+      if (!told.error().matches("(?s).*(may still take effect|committed a part).*")) {
         return "outcome is unknown although the statement has ended";
       }
     } else if (fault.mode() != Mode.REFUSED_FOR_GOOD || !CallFaults.isRead(fault.call())) {

@@ -129,6 +129,7 @@ final class LandingRun implements CompiledStatement {
       try {
         rows += runBatch(queryId, consumer, cancellation);
       } catch (NyalaException e) {
+        cancellation.allowCancellation();
         if (e.code() != ErrorCode.MARK_CONFLICT) {
           throw e;
         }
@@ -138,15 +139,16 @@ final class LandingRun implements CompiledStatement {
                 "Another statement has changed the landing's offsets; continuing from the new"
                     + " offsets");
         continue;
-      } finally {
-        // Cancellation is suspended during a commit. Allow it again, so that a pending cancellation
-        // stops the statement before the next batch.
-        cancellation.allowCancellation();
       }
       Batch landed = lastCompiledBatch;
       if (landed == null) {
         return rows;
       }
+      // A cancellation that came during the commit stops the statement before the next batch.
+      if (landed.remainingOffsetCount() == 0 && cancellation.hasDeferredCancellation()) {
+        return rows;
+      }
+      cancellation.finishCommittedStep();
       statementScope
           .listener()
           .log(

@@ -171,7 +171,7 @@ final class ActiveRun {
       String error = failureMessage(failure.get());
       if (attempt > intSetting(definition, SessionSetting.SCHEDULE_RETRIES)
           || failure.get().mayHaveTakenEffect()
-          || failure.get().error().code() == ErrorCode.CANCELED) {
+          || isCancellation(failure.get().error())) {
         return updateRecord(RunState.FAILED, error);
       }
       RunRecord unused = updateRecord(RunState.EXECUTING, error);
@@ -206,9 +206,15 @@ final class ActiveRun {
     }
   }
 
+  /** The cancellation of a statement with several commits is the cause of another error. */
+  private static boolean isCancellation(@Nullable Throwable error) {
+    return error instanceof NyalaException known
+        && (known.code() == ErrorCode.CANCELED || isCancellation(known.getCause()));
+  }
+
   private String failureMessage(Failure failure) {
     String error =
-        failure.error().code() == ErrorCode.CANCELED && !stopReason.get().isEmpty()
+        isCancellation(failure.error()) && !stopReason.get().isEmpty()
             ? stopReason.get()
             : String.valueOf(failure.error().getMessage());
     return failure.mayHaveTakenEffect()

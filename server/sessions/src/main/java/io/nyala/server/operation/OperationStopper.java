@@ -91,8 +91,11 @@ final class OperationStopper implements AutoCloseable {
       if (operation.cancellation().hasStartedExternalChange()) {
         failAfterDelay(operation, reason);
       }
-    } else if (operation.stateMachine().fail(reason)) {
-      operation.resultSpool().ifPresent(spool -> spool.fail(reason));
+      return;
+    }
+    NyalaException reported = operation.cancellation().reason().orElse(reason);
+    if (operation.stateMachine().fail(reported)) {
+      operation.resultSpool().ifPresent(spool -> spool.fail(reported));
     }
   }
 

@@ -140,37 +140,31 @@ final class FillRun implements CompiledStatement {
   }
 
   private Optional<String> findMissingInput(long period, CancellationToken cancellation) {
-    return cancellation.runInterruptibly(
-        () ->
-            template.inputTexts(period).stream()
-                .filter(text -> !inputs.isPresent(template.parseInput(text)))
-                .findFirst());
+    return cancellation.runInterruptibly(() ->
+        template.inputTexts(period).stream()
+            .filter(text -> !inputs.isPresent(template.parseInput(text)))
+            .findFirst());
   }
 
   /** Fills one period. Returns false if another statement has changed the mark first. */
   private boolean tryFillPeriod(long period, FilledPeriods done, CancellationToken cancellation) {
     String name = template.periods().format(period);
     scope.listener().log("Filling period " + name);
-    // Each INSERT needs its own cancellation token, because a token ignores all cancellations once
-    // its commit has begun.
-    CancellationToken insertCancellation = new CancellationToken();
-    CancellationToken.Registration registration =
-        cancellation.onCancel(() -> insertCancellation.cancel(cancellation.reason().orElseThrow()));
     try {
       WriteMarks marks =
           WriteMarks.set(target.markName(), done.storedText(), done.textWithPeriodAdded(period));
-      CompiledStatement insert = insertCancellation.runInterruptibly(() -> compile(period, marks));
+      CompiledStatement insert = cancellation.runInterruptibly(() -> compile(period, marks));
       privilegeCheck.set(insert.privilegeCheck());
-      long unusedRows = insert.run(ResultConsumer.DISCARDING, insertCancellation);
+      long unusedRows = insert.run(ResultConsumer.DISCARDING, cancellation);
+      cancellation.finishCommittedStep();
       return true;
     } catch (NyalaException e) {
+      cancellation.allowCancellation();
       if (e.code() == ErrorCode.MARK_CONFLICT) {
         return false;
       }
       throw new NyalaException(
           e.code(), e.getMessage() + " (while filling period " + name + ")", e);
-    } finally {
-      registration.close();
     }
   }
 
