@@ -278,7 +278,8 @@ public final class CoordinatorStorage implements AutoCloseable {
             acidWriterTransactions,
             tableMarks,
             new UnfinishedCommits(writeTransactions, deferredDeletions),
-            new TableCreationRollback.Factory(catalog, catalogEditor, tableEditor, hdfs));
+            new TableCreationRollback.Factory(
+                catalog, catalogEditor, tableEditor, hdfs, locks, deferredDeletions));
     this.files =
         new FileServices(
             hdfs,

@@ -169,6 +169,30 @@ final class OrphanedCreationTest {
   }
 
   @Test
+  void aTableThatTakesTheDirectoryMeanwhileGetsNoRows(@TempDir Path data, @TempDir Path policies)
+      throws Exception {
+    try (FreezableCoordinators pair = new FreezableCoordinators(data, policies)) {
+      pair.run("create table neighbour (a int)");
+      Path usual = pair.first.server.location("neighbour").resolveSibling("t");
+      var other = pair.first.server.client(TestAccessControl.ADMIN, new TestAccessControl());
+      CompletableFuture<Boolean> frozen = pair.freezeAt("storage.commit.before-staging");
+      CompletableFuture<TStatus> ended = start(pair.openSession(), "create table t as select 2 a");
+      FreezableCoordinators.await(frozen);
+      assertThat(
+              other
+                  .ask("create external table spy (a int) location 'file:%s'".formatted(usual))
+                  .error())
+          .isEmpty();
+
+      pair.thaw(true);
+
+      MovingClient.assertSuccess(ended.get(1, TimeUnit.MINUTES));
+      assertThat(other.ask("select a from t").text()).isEqualTo("[[2]]");
+      assertThat(other.ask("select a from spy").text()).isEqualTo("[]");
+    }
+  }
+
+  @Test
   void aSurvivorOpensTheTableIfItsRowsWereCommitted(@TempDir Path data, @TempDir Path policies)
       throws Exception {
     try (FreezableCoordinators pair = new FreezableCoordinators(data, policies)) {

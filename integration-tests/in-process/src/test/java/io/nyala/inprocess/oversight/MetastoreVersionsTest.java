@@ -251,6 +251,24 @@ final class MetastoreVersionsTest {
         """);
   }
 
+  @Test
+  void aFailedCreationLeavesItsNameFree() {
+    run(
+        version.isBefore(MetastoreVersion.HIVE_4)
+            ? """
+            create table shop.failed as select 1 id where assert_true(false) is null !> ASSERT_TRUE
+            create table shop.failed as select 1 id
+            drop table shop.failed\
+            """
+            : """
+            create transactional table shop.built stored as orc as select 1 id
+            create transactional table shop.failed stored as orc as select id from shop.built where assert_true(id > 5) is null !> ASSERT_TRUE
+            alter table shop.built rename to shop.failed
+            select * from shop.failed => [[1]]
+            drop table shop.failed\
+            """);
+  }
+
   /** Release 0.3.0 has stored all tables without the keyword EXTERNAL in this form. */
   @Test
   void hiveRemovesTheFilesOfATableOfAnEarlierRelease() {

@@ -1,5 +1,7 @@
 package io.nyala.server.write;
 
+import io.nyala.server.homes.Occupant;
+import io.nyala.server.homes.TableFinder;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -13,6 +15,8 @@ import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the table that one run of a statement fills. The statement stages its files for {@link
@@ -27,6 +31,8 @@ public final class NewTableWrite {
   private final NewTable marked;
   private final Consumer<NewTable> store;
   private final boolean findsFiles;
+  private final boolean findsOwner;
+  private @Nullable TableSnapshot draft;
   private boolean isCreated;
 
   /** The function {@code store} creates the table in the metastore. */
@@ -45,6 +51,7 @@ public final class NewTableWrite {
     this.store = store;
     rollback.finishDrops(table.name());
     this.findsFiles = hasFiles();
+    this.findsOwner = hasOtherOwner();
   }
 
   /** Returns whether the directory had files at the start, such as those of a dropped table. */
@@ -56,17 +63,26 @@ public final class NewTableWrite {
     return marked.location().filter(scope.context()::hasVisibleFiles).isPresent();
   }
 
+  private boolean hasOtherOwner() {
+    Predicate<Occupant> isOther =
+        other -> !other.isEnclosing() && !other.name().equals(marked.name());
+    TableFinder tables = scope.context().overlappingTables();
+    return marked.location().stream()
+        .anyMatch(location -> tables.isTaken(location, marked.name(), false, isOther));
+  }
+
   /** Returns the table as it will be stored, and lets the statement's snapshot find it. */
   public TableSnapshot draft() {
-    return scope.snapshot().addDraft(marked);
+    draft = scope.snapshot().addDraft(marked);
+    return draft;
   }
 
   /** Creates the table, after its files have been staged for the draft. */
   public void createDrafted(TableSnapshot draft, CancellationToken cancellation) {
-    if (!findsFiles && hasFiles()) {
+    if ((!findsFiles && hasFiles()) || (!findsOwner && hasOtherOwner())) {
       throw new NyalaException(
           ErrorCode.STALE_SNAPSHOT,
-          "Another statement has put files into the directory of %s. Run the statement again"
+          "Another statement has begun to use the directory of %s. Run the statement again"
               .formatted(draft.name()));
     }
     if (!layoutOf(create(cancellation)).equals(layoutOf(draft))) {
@@ -122,6 +138,9 @@ public final class NewTableWrite {
 
   /** Drops the table if it was created. Returns false if it or some of its files may remain. */
   public boolean undo() {
+    if (!isCreated && draft != null) {
+      rollback.forgetWriteIds(draft);
+    }
     return !isCreated || rollback.undo(declared.name(), declared.location().isPresent());
   }
 }

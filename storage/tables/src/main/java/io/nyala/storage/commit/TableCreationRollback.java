@@ -6,12 +6,16 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.hdfs.DirectoryOwner;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.UserFiles;
 import io.nyala.storage.metastore.edit.CatalogEditor;
+import io.nyala.storage.metastore.edit.LaterDeletions;
 import io.nyala.storage.metastore.edit.TableEditor;
+import io.nyala.storage.metastore.lock.MetastoreLocks;
+import io.nyala.storage.metastore.lock.TableLock;
 import io.nyala.storage.metastore.model.MetastoreVersion;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.source.TemporaryMetastore;
@@ -44,31 +48,34 @@ public final class TableCreationRollback {
   private final CatalogEditor editor;
   private final TableEditor tableEditor;
   private final HdfsAccess hdfs;
+  private final MetastoreLocks locks;
+  private final LaterDeletions later;
   private final String queryId;
 
   /** Creates the rollback of each statement. */
   public record Factory(
-      Catalog catalog, CatalogEditor editor, TableEditor tableEditor, HdfsAccess hdfs) {
+      Catalog catalog,
+      CatalogEditor editor,
+      TableEditor tableEditor,
+      HdfsAccess hdfs,
+      MetastoreLocks locks,
+      LaterDeletions later) {
     /**
      * @param hdfsUser the HDFS user who creates the table; empty for Nyala's own user
      * @param queryId id of the statement, which is part of the names of its files
      */
     public TableCreationRollback create(String hdfsUser, String queryId) {
-      return new TableCreationRollback(
-          catalog, editor.asUser(hdfsUser), tableEditor, hdfs.asUser(hdfsUser), queryId);
+      return new TableCreationRollback(this, hdfsUser, queryId);
     }
   }
 
-  TableCreationRollback(
-      Catalog catalog,
-      CatalogEditor editor,
-      TableEditor tableEditor,
-      HdfsAccess hdfs,
-      String queryId) {
-    this.catalog = catalog;
-    this.editor = editor;
-    this.tableEditor = tableEditor;
-    this.hdfs = hdfs;
+  private TableCreationRollback(Factory services, String hdfsUser, String queryId) {
+    this.catalog = services.catalog();
+    this.editor = services.editor().asUser(hdfsUser);
+    this.tableEditor = services.tableEditor();
+    this.hdfs = services.hdfs().asUser(hdfsUser);
+    this.locks = services.locks();
+    this.later = services.later();
     this.queryId = queryId;
   }
 
@@ -126,6 +133,28 @@ public final class TableCreationRollback {
         .anyMatch(table -> queryId.equals(table.parameters().get(UnfilledTable.PARAMETER)))) {
       tableEditor.alterParameters(
           name, "", Collections.singletonMap(UnfilledTable.PARAMETER, null));
+    }
+  }
+
+  /**
+   * Removes the write id of a transactional table that was never created. It would stop a rename to
+   * that name. Does nothing if another statement writes there, which takes the id over.
+   */
+  public void forgetWriteIds(TableSnapshot draft) {
+    if (!draft.has(TableCapability.METASTORE_TRANSACTIONS)) {
+      return;
+    }
+    try {
+      long lock =
+          locks.acquireEvenIfLockingDisabled(
+              Map.of(draft.name(), TableLock.EXCLUSIVE), queryId, new CancellationToken(), 0);
+      try {
+        var _ = later.forgetWriteIds(hdfs.user(), draft);
+      } finally {
+        locks.release(lock);
+      }
+    } catch (NyalaException e) {
+      LOG.warn("The metastore may keep a write id of {}: {}", draft.name(), e.getMessage());
     }
   }
 

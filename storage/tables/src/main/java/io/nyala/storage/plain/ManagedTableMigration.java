@@ -46,8 +46,9 @@ public final class ManagedTableMigration {
 
   /** Changes the tables that were read since the last call, for a few seconds at most. */
   public void run() {
-    if (!candidates.isEmpty() && !catalog.router().metastore().hasPlainManagedTables()) {
+    if (candidates.isEmpty() || !catalog.router().metastore().hasPlainManagedTables()) {
       candidates.clear();
+      return;
     }
     long startNanos = System.nanoTime();
     for (TableName name : candidates) {
@@ -70,11 +71,12 @@ public final class ManagedTableMigration {
             Map.of(name, TableLock.SHARED_WRITE), "migration", new CancellationToken(), 0);
     try {
       catalog.invalidate(name);
-      if (catalog.table(name).filter(ManagedTableMigration::standsForManagedTable).isPresent()) {
+      TableSnapshot table = catalog.table(name).orElse(null);
+      if (table != null && standsForManagedTable(table)) {
         Map<String, @Nullable String> removed = new HashMap<>();
         Set.of("EXTERNAL", TRANSLATED, "external.table.purge")
             .forEach(key -> removed.put(key, null));
-        editor.alterParameters(name, "", removed);
+        editor.withAuthorizedSnapshot(table).alterParameters(name, "", removed);
         LOG.info("{} is now a managed table, so that Hive's DROP deletes its files", name);
       }
     } finally {

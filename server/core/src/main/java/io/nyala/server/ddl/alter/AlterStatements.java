@@ -500,6 +500,6 @@ public final class AlterStatements {
     return changeCompiler.compileMetadataChange(
         context,
         table,
-        () -> editor.recordModificationTime(table.name(), context.user(), partitions));
+        () -> editor.alterStorage(table.name(), context.user(), partitions, _ -> {}));
   }
 }

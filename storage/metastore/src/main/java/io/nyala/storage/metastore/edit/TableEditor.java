@@ -93,7 +93,7 @@ public final class TableEditor {
   /**
    * Returns an editor for changing a table's owner or properties. {@code table} is the snapshot
    * against which the change was authorized. The editor throws STALE_SNAPSHOT if the stored table
-   * is remote (Kafka or JDBC) and differs from that snapshot.
+   * has another kind or way to drop, or is remote (Kafka or JDBC) and differs from that snapshot.
    *
    * <p>The properties of a remote table contain URLs, and Nyala accesses these URLs with the
    * privileges of the table's owner. Suppose that one statement changes the owner while another
@@ -113,18 +113,20 @@ public final class TableEditor {
   }
 
   private void requireUnchangedSinceAuthorization(Table stored) {
-    if (snapshotAtAuthorization == null
-        || !stored.isSetParameters()
-        || RemoteTableKind.ofParameters(stored.getParameters()).isEmpty()) {
+    TableSnapshot seen = snapshotAtAuthorization;
+    if (seen == null || !stored.isSetParameters()) {
       return;
     }
-    TableSnapshot current = MetastoreObjects.table(stored, snapshotAtAuthorization.snapshotId());
-    if (!current.owner().equals(snapshotAtAuthorization.owner())
-        || !current.parameters().equals(snapshotAtAuthorization.parameters())
-        || !current
-            .storage()
-            .serdeProperties()
-            .equals(snapshotAtAuthorization.storage().serdeProperties())) {
+    TableSnapshot current = MetastoreObjects.table(stored, seen.snapshotId());
+    if (current.kind() != seen.kind()
+        || CatalogEditor.isManagedOrPurged(current) != CatalogEditor.isManagedOrPurged(seen)
+        || (RemoteTableKind.ofParameters(stored.getParameters()).isPresent()
+            && (!current.owner().equals(seen.owner())
+                || !current.parameters().equals(seen.parameters())
+                || !current
+                    .storage()
+                    .serdeProperties()
+                    .equals(seen.storage().serdeProperties())))) {
       throw new NyalaException(
           ErrorCode.STALE_SNAPSHOT,
           "Another statement has changed table " + current.name() + "; run this statement again");
@@ -359,11 +361,6 @@ public final class TableEditor {
     } else {
       alterPartitions(name, user, partitions, partition -> change.accept(partition.getSd()));
     }
-  }
-
-  /** Implements ALTER TABLE … TOUCH: records the time of a change and changes nothing else. */
-  public void recordModificationTime(TableName name, String user, List<String> partitions) {
-    alterStorage(name, user, partitions, storage -> {});
   }
 
   /**
