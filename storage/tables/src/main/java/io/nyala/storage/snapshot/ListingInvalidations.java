@@ -19,6 +19,7 @@ final class ListingInvalidations {
   private final Map<TableName, Long> tables = new ConcurrentHashMap<>();
   private final Map<String, Long> directories = new ConcurrentHashMap<>();
   private volatile long latestNanos = System.nanoTime();
+  private long purgedNanos = latestNanos;
 
   ListingInvalidations(long freshnessPeriodNanos) {
     this.retentionNanos = freshnessPeriodNanos + MEMORY_NANOS;
@@ -26,7 +27,7 @@ final class ListingInvalidations {
 
   synchronized void addTable(TableName table) {
     long now = System.nanoTime();
-    tables.values().removeIf(nanos -> now - nanos > retentionNanos);
+    purgeIfDue(now);
     tables.put(table, now);
     latestNanos = now;
   }
@@ -34,9 +35,17 @@ final class ListingInvalidations {
   /** Invalidates the listings at and below directories, whose paths do not end with a slash. */
   synchronized void addDirectories(Collection<String> paths) {
     long now = System.nanoTime();
-    directories.values().removeIf(nanos -> now - nanos > retentionNanos);
+    purgeIfDue(now);
     paths.forEach(path -> directories.put(path, now));
     latestNanos = now;
+  }
+
+  private void purgeIfDue(long now) {
+    if (now - purgedNanos > MEMORY_NANOS) {
+      purgedNanos = now;
+      tables.values().removeIf(nanos -> now - nanos > retentionNanos);
+      directories.values().removeIf(nanos -> now - nanos > retentionNanos);
+    }
   }
 
   /** Returns whether a listing was invalidated after it began. */
