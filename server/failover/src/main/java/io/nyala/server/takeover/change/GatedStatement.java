@@ -156,7 +156,11 @@ final class GatedStatement implements CompiledStatement {
     Progress progress = gate.record().progress();
     Effect effect = interruptedChangeResolver.determineEffect(progress);
     if (effect == Effect.NOT_APPLIED) {
-      interruptedChangeResolver.dropProvisionalTable(gate);
+      try {
+        interruptedChangeResolver.dropProvisionalTable(gate);
+      } catch (NyalaException e) {
+        throw new NyalaException(e.code(), e.getMessage() + ". Cause: " + failure.getMessage(), e);
+      }
     }
     if (hasCommit(progress) && !progress.hasStepOfKind(Kind.UNTRACEABLE)) {
       if (effect == Effect.UNKNOWN) {
