@@ -45,9 +45,9 @@ final class DoubleSumAccumulator implements Accumulator {
       long[] values = ((LongVector) column.base()).values();
       for (int i = 0; i < count; i++) {
         int p = ids == null ? i : ids[i];
-        if (nulls == null || !nulls[p]) {
-          addToGroup(groups[i], (double) values[p], 1);
-        }
+        // The processor cannot predict a branch on scattered NULLs.
+        long rows = nulls != null && nulls[p] ? 0 : 1;
+        addToGroup(groups[i], (double) (values[p] & -rows), rows);
       }
     }
   }

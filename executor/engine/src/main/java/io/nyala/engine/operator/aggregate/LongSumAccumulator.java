@@ -24,10 +24,10 @@ final class LongSumAccumulator implements Accumulator {
     int[] ids = column.ids();
     for (int i = 0; i < count; i++) {
       int p = ids == null ? i : ids[i];
-      if (nulls == null || !nulls[p]) {
-        sums.add(groups[i], values[p]);
-        counts.add(groups[i], 1);
-      }
+      // The processor cannot predict a branch on scattered NULLs.
+      long rows = nulls != null && nulls[p] ? 0 : 1;
+      sums.add(groups[i], values[p] & -rows);
+      counts.add(groups[i], rows);
     }
   }
 
