@@ -62,6 +62,10 @@ final class AggregateFunctions {
         .alias("approx_count_distinct", "ndv")
         .note("Uses a HyperLogLog sketch with a standard error of 1.6 %.")
         .signatureRule(AggregateFunctions::approximateDistinctSignature);
+    table
+        .aggregate(
+            "$$count_low_bits", "$$count_low_bits(a) - the number of distinct values of a & 63")
+        .signatureRule(AggregateFunctions::lowBitsSignature);
     addPercentiles(table);
     addBivariateFunctions(table);
     table
@@ -227,6 +231,14 @@ final class AggregateFunctions {
       throw Arguments.wrongTypesError(name, argumentTypes, name + "(primitive type)");
     }
     return new Signature(argumentTypes, DataType.BIGINT, List.of(DataType.BINARY));
+  }
+
+  private static Signature lowBitsSignature(String name, List<DataType> argumentTypes) {
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
+    if (!argumentTypes.getFirst().isInteger()) {
+      throw Arguments.wrongTypesError(name, argumentTypes, name + "(integer)");
+    }
+    return new Signature(argumentTypes, DataType.BIGINT, List.of(DataType.BIGINT));
   }
 
   private static Signature countSignature(String name, List<DataType> argumentTypes) {

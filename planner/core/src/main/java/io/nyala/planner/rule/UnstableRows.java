@@ -64,7 +64,8 @@ public final class UnstableRows {
       return false;
     }
     return switch (call.getAggregation().getName()) {
-      case "COUNT", "MIN", "MAX", "GROUPING", "SINGLE_VALUE", "LITERAL_AGG" -> false;
+      case "COUNT", "$$COUNT_LOW_BITS", "MIN", "MAX", "GROUPING", "SINGLE_VALUE", "LITERAL_AGG" ->
+          false;
       case "SUM", "AVG" -> !SqlTypeUtil.isExactNumeric(call.getType());
       default -> true;
     };

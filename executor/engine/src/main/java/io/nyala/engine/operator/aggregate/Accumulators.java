@@ -48,6 +48,7 @@ public final class Accumulators {
       case "stddev_samp" ->
           requireNumericArgument(call, argument, new VarianceAccumulator(true, true, argument));
       case "$sum0" -> new SumOrZeroAccumulator(createSum(call, argument));
+      case "$$count_low_bits" -> new LowBitsAccumulator();
       case "approx_distinct", "approx_count_distinct", "ndv" ->
           new ApproximateDistinctAccumulator();
       case "percentile", "percentile_cont" ->

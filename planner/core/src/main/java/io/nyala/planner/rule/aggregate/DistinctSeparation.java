@@ -4,6 +4,7 @@ import io.nyala.planner.logical.RelTypes;
 import io.nyala.planner.logical.SharedRows;
 import io.nyala.planner.rule.ExpressionTraits;
 import io.nyala.planner.rule.RelNodes;
+import io.nyala.planner.stats.Estimator;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ import org.apache.calcite.util.ImmutableIntList;
 final class DistinctSeparation {
   private DistinctSeparation() {}
 
-  static Optional<RelNode> trySeparate(Aggregate aggregate) {
+  static Optional<RelNode> trySeparate(Aggregate aggregate, Estimator estimator) {
     List<AggregateCall> calls = aggregate.getAggCallList();
     if (calls.stream().allMatch(AggregateCall::isDistinct)
         || calls.stream().anyMatch(DistinctSeparation::collectsRows)
@@ -41,7 +42,7 @@ final class DistinctSeparation {
       return Optional.empty();
     }
     RelNode shared = new SharedRows(aggregate.getInput());
-    return DistinctSplit.trySplit(withCalls(aggregate, shared, true))
+    return DistinctSplit.trySplit(withCalls(aggregate, shared, true), estimator)
         .map(distinct -> join(aggregate, distinct, withCalls(aggregate, shared, false)));
   }
 

@@ -4,6 +4,8 @@ import com.google.common.collect.ImmutableList;
 import io.nyala.planner.logical.AggregateBuilder;
 import io.nyala.planner.logical.HiveRexBuilder;
 import io.nyala.planner.logical.IndexedList;
+import io.nyala.planner.logical.NyalaAggregate;
+import io.nyala.planner.logical.NyalaFunction;
 import io.nyala.planner.logical.Projection;
 import io.nyala.planner.logical.RelClusters;
 import io.nyala.planner.logical.RelTypes;
@@ -13,6 +15,8 @@ import io.nyala.planner.rule.RelNodes;
 import io.nyala.planner.stats.ColumnEstimate;
 import io.nyala.planner.stats.Estimator;
 import io.nyala.planner.stats.RelEstimate;
+import io.nyala.semantics.builtin.BuiltInFunctions;
+import io.nyala.semantics.function.ResolvedFunction;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
@@ -26,6 +30,7 @@ import org.apache.calcite.rel.core.Join;
 import org.apache.calcite.rel.core.JoinRelType;
 import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rel.core.Values;
+import org.apache.calcite.rel.logical.LogicalAggregate;
 import org.apache.calcite.rel.logical.LogicalValues;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.rex.RexLiteral;
@@ -45,6 +50,9 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  * <p>If the calls have several lists of arguments, each row is copied for each list, and a copy has
  * NULL in place of the other lists. The calls without DISTINCT read the first copy.
  *
+ * <p>Integers that are only counted are grouped by all but their lowest six bits. Each group keeps
+ * one word of a bitmap, so that up to 64 values share a group.
+ *
  * <p>The results of functions such as STDDEV cannot be merged by a second aggregate. {@link
  * DistinctSeparation} first moves them to an aggregate of their own.
  */
@@ -59,11 +67,14 @@ public final class DistinctSplit {
   private final List<List<Integer>> argumentLists;
   private final HiveRexBuilder builder;
   private final RelNode copies;
+  private final List<ColumnEstimate> inputColumns;
 
   /** The input of the lower aggregate: its keys, then the arguments of its calls. */
   private final IndexedList<RexNode> columns = new IndexedList<>();
 
-  private DistinctSplit(Aggregate aggregate, List<List<Integer>> argumentLists) {
+  private DistinctSplit(
+      Aggregate aggregate, List<List<Integer>> argumentLists, Estimator estimator) {
+    this.inputColumns = estimator.estimate(aggregate.getInput()).columns();
     this.aggregate = aggregate;
     this.argumentLists = argumentLists;
     this.builder = RelClusters.rexBuilder(aggregate.getCluster());
@@ -77,15 +88,49 @@ public final class DistinctSplit {
     return BottomUpRewriter.rewrite(
         rel,
         node ->
-            node instanceof Aggregate aggregate
-                    && aggregate.getAggCallList().stream().anyMatch(AggregateCall::isDistinct)
-                    && Totals.isPlain(aggregate)
-                    && !readsOnlyDatabases(aggregate)
-                    && isConcentrated(aggregate, estimator)
-                ? trySplit(aggregate)
-                    .or(() -> DistinctSeparation.trySeparate(aggregate))
-                    .orElse(node)
-                : node);
+            Optional.of(node)
+                .filter(Aggregate.class::isInstance)
+                .map(Aggregate.class::cast)
+                .filter(Totals::isPlain)
+                .map(aggregate -> asDistinctCount(aggregate).orElse(aggregate))
+                .filter(aggregate ->
+                    aggregate.getAggCallList().stream().anyMatch(AggregateCall::isDistinct)
+                        && !readsOnlyDatabases(aggregate)
+                        && isConcentrated(aggregate, estimator))
+                .flatMap(aggregate ->
+                    trySplit(aggregate, estimator)
+                        .or(() -> DistinctSeparation.trySeparate(aggregate, estimator)))
+                .orElse(node));
+  }
+
+  /**
+   * Recognizes the two aggregates that {@link AggregateRewrite} has made of a lone COUNT(DISTINCT)
+   * of an integer, and returns that call, which a bitmap can compute.
+   */
+  private static Optional<Aggregate> asDistinctCount(Aggregate upper) {
+    int keyCount = upper.getGroupCount();
+    if (!(upper.getInput() instanceof Aggregate lower)
+        || !Totals.isPlain(lower)
+        || !lower.getAggCallList().isEmpty()
+        || lower.getGroupCount() != keyCount + 1
+        || upper.getAggCallList().size() != 1) {
+      return Optional.empty();
+    }
+    AggregateCall count = upper.getAggCallList().getFirst();
+    int counted = upper.getGroupSet().nextClearBit(0);
+    if (!count.getAggregation().equals(SqlStdOperatorTable.COUNT)
+        || !count.getArgList().equals(List.of(counted))
+        || !typeOf(RelNodes.fieldReference(lower, counted)).isInteger()) {
+      return Optional.empty();
+    }
+    int field = lower.getGroupSet().nth(counted);
+    return Optional.of(
+        LogicalAggregate.create(
+            lower.getInput(),
+            List.of(),
+            lower.getGroupSet().clear(field),
+            null,
+            List.of(count.withDistinct(true).withArgList(List.of(field)))));
   }
 
   /** The remote database can compute such an aggregate itself. */
@@ -122,7 +167,7 @@ public final class DistinctSplit {
             && (copies == 1 || call.getArgList().size() == 1));
   }
 
-  static Optional<RelNode> trySplit(Aggregate aggregate) {
+  static Optional<RelNode> trySplit(Aggregate aggregate, Estimator estimator) {
     List<List<Integer>> lists =
         aggregate.getAggCallList().stream()
             .filter(AggregateCall::isDistinct)
@@ -135,7 +180,8 @@ public final class DistinctSplit {
     }
     Optional<AverageRewrite> averages = AverageRewrite.trySplitAverages(aggregate);
     RelNode split =
-        new DistinctSplit(averages.map(AverageRewrite::sumCountAggregate).orElse(aggregate), lists)
+        new DistinctSplit(
+                averages.map(AverageRewrite::sumCountAggregate).orElse(aggregate), lists, estimator)
             .split();
     return averages.isPresent() ? averages.get().restoreAverages(split) : Optional.of(split);
   }
@@ -155,8 +201,44 @@ public final class DistinctSplit {
     return LogicalValues.create(aggregate.getCluster(), type.build(), rows.build());
   }
 
-  /** Returns the columns with the arguments of a call, which are NULL in all other copies. */
+  /** Returns whether a call counts distinct integers, and no other call needs their values. */
+  private boolean usesBitmap(AggregateCall call) {
+    List<Integer> list = call.getArgList();
+    return call.isDistinct()
+        && list.size() == 1
+        && typeOf(RelNodes.fieldReference(copies, list.getFirst())).isInteger()
+        && !isSparse(inputColumns.get(list.getFirst()))
+        && aggregate.getAggCallList().stream()
+            .filter(other -> other.isDistinct() && other.getArgList().equals(list))
+            .allMatch(other -> other.getAggregation().equals(SqlStdOperatorTable.COUNT));
+  }
+
+  /** Values that never share a word of the bitmap would only pay for it. */
+  private static boolean isSparse(ColumnEstimate column) {
+    return column.hasRange()
+        && column.hasDistinctCount()
+        && column.maxValue() - column.minValue() > Long.SIZE * column.distinctValues();
+  }
+
+  private static DataType typeOf(RexNode value) {
+    return RelTypes.toDataType(value.getType());
+  }
+
+  private RexNode wordNumberOf(RexNode value) {
+    ResolvedFunction shift =
+        BuiltInFunctions.registry().resolve("shiftright", List.of(typeOf(value), DataType.INT));
+    return builder.makeCall(
+        new NyalaFunction(shift),
+        builder.cast(value, shift.parameterTypes().getFirst()),
+        builder.literal(6L, DataType.INT));
+  }
+
   private List<Integer> argumentsOf(AggregateCall call) {
+    return valuesOf(call).stream().map(columns::addIfAbsent).toList();
+  }
+
+  /** Returns the arguments of a call, which are NULL in all other copies. */
+  private List<RexNode> valuesOf(AggregateCall call) {
     List<RexNode> values =
         call.getArgList().stream().map(field -> RelNodes.fieldReference(copies, field)).toList();
     if (argumentLists.size() > 1) {
@@ -164,13 +246,19 @@ public final class DistinctSplit {
       int width = aggregate.getInput().getRowType().getFieldCount();
       values = Totals.onlyWhere(builder, RelNodes.fieldReference(copies, width + copy), values);
     }
-    return values.stream().map(columns::addIfAbsent).toList();
+    return values;
   }
 
   private RelNode split() {
     List<AggregateCall> calls = aggregate.getAggCallList();
     aggregate.getGroupSet().forEach(key -> columns.append(RelNodes.fieldReference(copies, key)));
-    calls.stream().filter(AggregateCall::isDistinct).forEach(this::argumentsOf);
+    for (AggregateCall call : calls) {
+      if (usesBitmap(call)) {
+        columns.addIfAbsent(wordNumberOf(valuesOf(call).getFirst()));
+      } else if (call.isDistinct()) {
+        argumentsOf(call);
+      }
+    }
     int keyCount = columns.size();
     List<List<Integer>> arguments = calls.stream().map(this::argumentsOf).toList();
     RelNode rows = Projection.of(copies, columns.values());
@@ -179,7 +267,13 @@ public final class DistinctSplit {
     List<List<Integer>> mergedArguments = new ArrayList<>(arguments);
     for (int i = 0; i < calls.size(); i++) {
       SqlAggFunction function = calls.get(i).getAggregation();
-      if (!calls.get(i).isDistinct()) {
+      if (usesBitmap(calls.get(i))) {
+        DataType type = typeOf(RelNodes.fieldReference(rows, arguments.get(i).getFirst()));
+        function =
+            NyalaAggregate.operatorFor(
+                BuiltInFunctions.registry().resolve("$$count_low_bits", List.of(type)), "");
+      }
+      if (!calls.get(i).isDistinct() || usesBitmap(calls.get(i))) {
         mergedArguments.set(i, List.of(keyCount + partials.size()));
         partials.add(AggregateBuilder.createGroupedCall(function, arguments.get(i), rows, null));
         if (function.equals(SqlStdOperatorTable.SUM)
@@ -207,7 +301,8 @@ public final class DistinctSplit {
     List<AggregateCall> calls = new ArrayList<>();
     for (AggregateCall call : aggregate.getAggCallList()) {
       boolean addsCounts =
-          !call.isDistinct() && call.getAggregation().equals(SqlStdOperatorTable.COUNT);
+          usesBitmap(call)
+              || (!call.isDistinct() && call.getAggregation().equals(SqlStdOperatorTable.COUNT));
       SqlAggFunction function = addsCounts ? SqlStdOperatorTable.SUM : call.getAggregation();
       calls.add(
           AggregateBuilder.createCall(

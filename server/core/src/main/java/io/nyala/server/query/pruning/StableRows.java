@@ -11,7 +11,7 @@ import java.util.Set;
 public final class StableRows {
   /** The aggregate functions whose result does not depend on the order of the rows. */
   private static final Set<String> REPEATABLE_AGGREGATES =
-      Set.of("min", "max", "count", "sum", "single_value");
+      Set.of("min", "max", "count", "sum", "single_value", "$$count_low_bits");
 
   private StableRows() {}
 

@@ -39,6 +39,7 @@ record ReusableAggregation(
           "count",
           "sum",
           "$sum0",
+          "$$count_low_bits",
           "avg",
           "min",
           "max",
