@@ -13,18 +13,15 @@ import io.nyala.server.operation.Operation;
 import io.nyala.server.operation.StatementRequest;
 import io.nyala.server.session.Session;
 import io.nyala.server.takeover.MovingClient;
-import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.storage.metastore.lock.TableLock;
-import io.nyala.storage.snapshot.UnfilledTable;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -762,24 +759,10 @@ final class ChangeTakeoverTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"plain", "acid"})
-  void aLateCleanupKeepsATableThatOthersHaveFilled(String kind) throws Exception {
-    var unused =
-        beginAndFreeze(
-            CREATE.get(kind),
-            kind.equals("acid")
-                ? "storage.transaction.before-moves"
-                : "storage.commit.before-decision");
-    // Other engines ignore the mark that closes the table.
-    pair.second
-        .server
-        .storage()
-        .editors()
-        .tableEditor()
-        .alterParameters(
-            new TableName("default", sql("$t")),
-            "",
-            Collections.singletonMap(UnfilledTable.PARAMETER, null));
+  @CsvSource({"plain, commit.before-decision", "acid, transaction.before-moves"})
+  void aLateCleanupKeepsATableThatOthersHaveFilled(String kind, String point) throws Exception {
+    var unused = beginAndFreeze(CREATE.get(kind), "storage." + point);
+    pair.ignoreUnfilledMark(sql("$t"));
     run("insert into $t values (7)");
     assertSuccess(client.close());
     awaitThat(() -> {

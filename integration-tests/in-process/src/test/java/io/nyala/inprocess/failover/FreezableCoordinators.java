@@ -19,11 +19,14 @@ import io.nyala.server.takeover.change.ChangeHousekeeping;
 import io.nyala.server.takeover.change.ChangeTakeover;
 import io.nyala.server.takeover.change.TakeoverTimeLimits;
 import io.nyala.server.thrift.TestEndpoint;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.storage.snapshot.UnfilledTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -138,17 +141,15 @@ final class FreezableCoordinators implements AutoCloseable {
     first.server.storage().catalog().catchUpWithChanges();
     MovingClient[] opened = new MovingClient[1];
     // Just after a reconnection, the coordinator does not share new sessions yet.
-    awaitThat(
-        () -> {
-          opened[0] = MovingClient.open(first.endpoint, TestAccessControl.ADMIN, configuration);
-          long sessionKey = ByteBuffer.wrap(opened[0].session.getSessionId().getGuid()).getLong();
-          boolean isShared =
-              second.endpoint.takeover.hasRecord(HexFormat.of().toHexDigits(sessionKey));
-          if (!isShared) {
-            MovingClient.assertSuccess(opened[0].close());
-          }
-          return isShared;
-        });
+    awaitThat(() -> {
+      opened[0] = MovingClient.open(first.endpoint, TestAccessControl.ADMIN, configuration);
+      long sessionKey = ByteBuffer.wrap(opened[0].session.getSessionId().getGuid()).getLong();
+      boolean isShared = second.endpoint.takeover.hasRecord(HexFormat.of().toHexDigits(sessionKey));
+      if (!isShared) {
+        MovingClient.assertSuccess(opened[0].close());
+      }
+      return isShared;
+    });
     return opened[0];
   }
 
@@ -185,6 +186,19 @@ final class FreezableCoordinators implements AutoCloseable {
           end.join();
         });
     return reached;
+  }
+
+  /** Lets statements use a table that is still being created, as other engines do. */
+  void ignoreUnfilledMark(String table) {
+    second
+        .server
+        .storage()
+        .editors()
+        .tableEditor()
+        .alterParameters(
+            new TableName("default", table),
+            "",
+            Collections.singletonMap(UnfilledTable.PARAMETER, null));
   }
 
   static void await(CompletableFuture<Boolean> frozen) throws Exception {

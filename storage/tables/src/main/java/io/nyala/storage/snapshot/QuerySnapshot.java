@@ -13,7 +13,6 @@ import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableStatistics;
-import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.catalog.TableVersion;
 import io.nyala.spi.catalog.VersionedTable;
 import io.nyala.spi.error.ErrorCode;
@@ -524,8 +523,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
       catalog.metastore().invalidate(target.name());
       Optional<CachedTable> current = lookUpTable(target.name());
       if (current.isEmpty()
-          || !comparableTableDefinition(current.get().snapshot())
-              .equals(comparableTableDefinition(target))
+          || !DefinitionComparison.areEqual(current.get().snapshot(), target)
           || before.filter(old -> !old.isSameTableAs(current.get())).isPresent()) {
         throw new NyalaException(
             ErrorCode.STALE_SNAPSHOT,
@@ -539,18 +537,6 @@ public final class QuerySnapshot implements CatalogSnapshot {
       // belong to an external catalog.
       catalog.metastore().tablesByLocation().requireOutsideExternalCatalogs(target);
     }
-  }
-
-  private static List<Object> comparableTableDefinition(TableSnapshot table) {
-    return List.of(
-        table.owner(),
-        table.location(),
-        table.storage(),
-        table.columns(),
-        table.partitionColumns(),
-        table.buckets(),
-        table.traits(),
-        securityTags(table.parameters()));
   }
 
   /**
@@ -659,16 +645,11 @@ public final class QuerySnapshot implements CatalogSnapshot {
     if (latest != null) {
       FormatChange.requireNoneBetween(name, pinned.get().snapshot().parameters(), latest);
     }
-    if (pinned.isPresent()
-        && !securityTags(pinned.get().snapshot().parameters()).equals(securityTags(latest))) {
+    if (pinned.isPresent() && !DefinitionComparison.hasSameTags(pinned.get().snapshot(), latest)) {
       throw new NyalaException(
           ErrorCode.STALE_SNAPSHOT,
           "The security tags of " + name + " have changed since the statement began; try again");
     }
-  }
-
-  private static Map<String, String> securityTags(@Nullable Map<String, String> parameters) {
-    return parameters == null ? Map.of() : new TableTags(parameters).tagParameters();
   }
 
   /**
