@@ -13,6 +13,7 @@ import io.nyala.storage.metastore.lock.MetastoreLocks;
 import io.nyala.storage.metastore.lock.TableLock;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,7 @@ public final class ManagedTableMigration {
       return;
     }
     long startNanos = System.nanoTime();
-    for (TableName name : candidates) {
+    for (TableName name : List.copyOf(candidates)) {
       if (System.nanoTime() - startNanos > TIME_PER_RUN.toNanos()) {
         return;
       }

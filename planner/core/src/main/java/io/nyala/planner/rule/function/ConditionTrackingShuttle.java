@@ -91,7 +91,8 @@ abstract class ConditionTrackingShuttle extends RexShuttle {
                     && column.equals(first.getOperands().getFirst())
                     && SqlTypeUtil.isIntType(column.getType())
                     && when.getOperands().getLast() instanceof RexLiteral number
-                    && BigDecimal.valueOf(i).equals(number.getValue()));
+                    && number.getValue() instanceof BigDecimal value
+                    && value.compareTo(BigDecimal.valueOf(i)) == 0);
   }
 
   private static boolean isCoalesce(RexCall call) {
