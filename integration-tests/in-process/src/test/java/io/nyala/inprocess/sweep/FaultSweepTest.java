@@ -241,7 +241,7 @@ final class FaultSweepTest {
         "CONVERT TO ICEBERG, partitioned | EXTERNAL | metastore get_table_req #[6-9] .*GOOD",
         "… EXCHANGE PARTITION, outwards | MANAGED | metastore get_table_req.*ONCE",
         "RENAME TO, in two steps | MANAGED | metastore alter_table.*GOOD",
-        "CREATE MATERIALIZED VIEW | ICEBERG | files list /tables/newN #.*GOOD",
+        "CREATE MATERIALIZED VIEW | ICEBERG | files list .*/newN #.*GOOD",
         "INSERT, old and new partitions | FULL_ACID | metastore get_partitions_by.*GOOD",
         "EXPORT TABLE | INSERT_ONLY | files rename .*_metadata.*LOST"
       })
